@@ -14,6 +14,7 @@ import (
 
 	fluxapplier "github.com/holdfast-gitops/holdfast/internal/applier/flux"
 	"github.com/holdfast-gitops/holdfast/internal/chat"
+	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
 	"github.com/holdfast-gitops/holdfast/sidecar/controller"
 	fieldclient "github.com/holdfast-gitops/holdfast/sidecar/fields/client"
@@ -98,6 +99,7 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 		}
 		driver.Applier, driver.Leader, driver.Changes = fluxapplier.New(appliers.GetClient()), watcher, watcher.Changes()
 		driver.Accounts, driver.DryRuns = surveyor, surveyor
+		driver.Readers = observe.NewReaders(surveyor, liveAway, holdflux.DriftCheckWithin)
 	}
 	cached, place := h.mgr.GetClient(), hold.Place{Home: h.home, Provider: h.provider, Cluster: uid}
 	r := &controller.Reconciler{

@@ -3,14 +3,20 @@ package v1alpha1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // DriftCorrection says whether Holdfast corrects live objects that differ from Git although no user edited them.
-// +kubebuilder:validation:Enum=Enabled;Disabled
+// +kubebuilder:validation:Enum=Enabled;Always;Disabled
 type DriftCorrection string
 
 // Values of DriftCorrection.
 const (
 	DriftCorrectionEnabled  DriftCorrection = "Enabled"
+	DriftCorrectionAlways   DriftCorrection = "Always"
 	DriftCorrectionDisabled DriftCorrection = "Disabled"
 )
+
+// Corrects reports whether drift is corrected.
+func (d DriftCorrection) Corrects() bool {
+	return d == DriftCorrectionEnabled || d == DriftCorrectionAlways
+}
 
 // MaxObjects is how many objects a request or an operation can name.
 const MaxObjects = 200

@@ -99,6 +99,11 @@ type HoldPolicySpec struct {
 	// +optional
 	OnPush OnPush `json:"onPush,omitempty"`
 
+	// DriftCorrection sets spec.driftCorrection of the triggers. With Always, a Kustomization is applied at each interval, also if
+	// nothing has changed. Without this field, a new trigger gets Enabled, and an existing one keeps its value.
+	// +optional
+	DriftCorrection DriftCorrection `json:"driftCorrection,omitempty"`
+
 	// FirstPush has no effect.
 	// +kubebuilder:validation:Enum=Delayed;Immediate
 	// +optional

@@ -60,7 +60,8 @@ type TriggerSpec struct {
 
 	// DriftCorrection set to Enabled corrects drift when Flux or Argo CD would do so without Holdfast: at the interval of a
 	// Kustomization, or when an Application with selfHeal is OutOfSync. The correction waits until all edits are in Git.
-	// Default: Enabled.
+	// If nothing has changed, a Kustomization is applied only at each tenth interval. With Always, it is applied at each, which
+	// suits an alert on the age of the last apply. For an Application, Always is the same as Enabled. Default: Enabled.
 	// +kubebuilder:default=Enabled
 	// +optional
 	DriftCorrection DriftCorrection `json:"driftCorrection,omitempty"`

@@ -36,7 +36,7 @@ const (
 	// found a dependency busy, and left it not Ready.
 	ApplyDependency ApplyReason = "Dependency"
 
-	// ApplyDrift: spec.driftCorrection is Enabled, and the applier would correct drift now if it were alone.
+	// ApplyDrift: spec.driftCorrection is not Disabled, and the applier would correct drift now if it were alone.
 	ApplyDrift ApplyReason = "Drift"
 )
 
@@ -133,6 +133,11 @@ type ApplyRequest struct {
 	// except those in objects.
 	// +optional
 	SpareChanged bool `json:"spareChanged,omitempty"`
+
+	// SelfContained is true for a correction of drift if the Kustomization provably reads only files of the commit, and so no
+	// remote base. Only then may the holder leave out later corrections.
+	// +optional
+	SelfContained bool `json:"selfContained,omitempty"`
 
 	// RequestedAt is when the request was made, UTC.
 	RequestedAt metav1.Time `json:"requestedAt"`
@@ -298,6 +303,10 @@ type Operation struct {
 	// their content. For an Application, it identifies the chart versions for which no further sync is due. Absent if there are none.
 	// +optional
 	InputsDigest string `json:"inputsDigest,omitempty"`
+
+	// SelfContained is true if the request has said so of the operation's commit.
+	// +optional
+	SelfContained bool `json:"selfContained,omitempty"`
 
 	// Charts are the versions that the operation syncs, of the sources of an Application that are not in Git.
 	// +optional
@@ -606,8 +615,7 @@ type TriggerStatus struct {
 	// +optional
 	Due ApplyReason `json:"due,omitempty"`
 
-	// DriftAt is when the next correction of drift is due, UTC. gitmirror asks for it then. If gitmirror does not, due says Drift
-	// some seconds later. The time stays in the past while a pause or an unpushed edit delays the correction. Absent during an apply.
+	// DriftAt has no effect. Earlier releases have stored it, and the holder removes it.
 	// +optional
 	DriftAt *metav1.Time `json:"driftAt,omitempty"`
 

@@ -72,6 +72,7 @@ func (a *Adoption) extendTrigger(t v1alpha1.Trigger) {
 
 // setOnTrigger has one line for each setting of a spec that goes to the triggers. If the spec lacks a setting, the trigger keeps its value.
 func setOnTrigger(t v1alpha1.Trigger, spec v1alpha1.HoldPolicySpec) {
+	t.Common().DriftCorrection = cmp.Or(spec.DriftCorrection, t.Common().DriftCorrection)
 	if ofFlux, ok := t.(*v1alpha1.FluxTrigger); ok {
 		ofFlux.Spec.OnPush = cmp.Or(spec.OnPush, ofFlux.Spec.OnPush)
 	}

@@ -158,6 +158,7 @@ func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
 		{"and end after it", []step{reviews, inReview, takesBack}, `!"pullRequest"`},
 		{"a trigger asks for a local hold", nil, `"hold":"Local"`},
 		{"a trigger follows hold", []step{func(d *declared) { d.Policy.Spec.Hold = v1alpha1.HoldStored }}, `"hold":"Stored"`},
+		{"a trigger follows driftCorrection", []step{func(d *declared) { d.Policy.Spec.DriftCorrection = v1alpha1.DriftCorrectionAlways }}, `"driftCorrection":"Always"`},
 		{"a trigger follows onPush", []step{runsEachPush}, `"onPush":"Run"`},
 		{"a trigger keeps its onPush if the policy has none", []step{runsEachPush, takesBack}, `"onPush":"Run"`},
 		{"a policy without firstPush gives no trigger that field", []step{robot}, `!"firstPush"`},

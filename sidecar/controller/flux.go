@@ -27,7 +27,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
-// Flux drives FluxTriggers, beside a kustomize-controller. All fields but Accounts, DryRuns, Proxy and Changes are required.
+// Flux drives FluxTriggers, beside a kustomize-controller. All fields but Accounts, DryRuns, Readers, Proxy and Changes are required.
 type Flux struct {
 	// Applier suspends and resumes Kustomizations.
 	Applier applier.Applier
@@ -37,6 +37,9 @@ type Flux struct {
 
 	// DryRuns finds the hot-fixes that only remove a field. It is required with Accounts.
 	DryRuns DryRuns
+
+	// Readers reaches the objects for drift checks. Nil: each interval ends with a run.
+	Readers Readers
 
 	// Leader says which kustomize-controller leads.
 	Leader Leader
@@ -76,6 +79,7 @@ type Flux struct {
 	inputs       inputs
 	copies       copies
 	destinations destinations
+	driftChecks  driftChecks
 }
 
 // Leader says which kustomize-controller leads.
@@ -137,6 +141,9 @@ func (s fluxSeen) perform(ctx context.Context, a hold.Action) error {
 	if a.Verb == hold.Mark || a.Verb == hold.Unmark {
 		return s.performMarks(ctx, a)
 	}
+	if a.Verb == hold.Resume {
+		s.flux.driftChecks.update(client.ObjectKeyFromObject(s.Trigger), func(checks *checksOfTrigger) { checks.NoteResume(a.Token) })
+	}
 	if a.Verb == hold.Fetch {
 		s.flux.rounds.with(client.ObjectKeyFromObject(s.GitRepository), func(l *line) { l.Fetching(a.Token) })
 	}
@@ -145,6 +152,10 @@ func (s fluxSeen) perform(ctx context.Context, a hold.Action) error {
 
 func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.NamespacedName, live bool) (seen, error) {
 	s, err := f.see(ctx, r, trigger, live)
+	if err == nil && f.Readers != nil {
+		s.Drift = f.driftChecks.recall(trigger, s)
+		err = f.checkDrift(ctx, r, trigger, s)
+	}
 	if err == nil {
 		s.BehindFor = r.memory.behind.elapsed(trigger, flux.NewlyBehind(s), s.Now)
 		s.GoneFor = r.memory.gone.elapsed(trigger, flux.NewlyGone(s), s.Now)

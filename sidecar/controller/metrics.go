@@ -16,7 +16,7 @@ import (
 )
 
 // Metrics counts what happened, and times the phases of operations this process saw from their beginning. Every value of a
-// label is a constant of the API.
+// label is a constant.
 type Metrics struct {
 	Ready prometheus.Gauge       // 1 while /readyz passes
 	Posts *prometheus.CounterVec // for chat.NewSender
@@ -27,6 +27,7 @@ type Metrics struct {
 	mismatches prometheus.Counter
 	requests   *prometheus.CounterVec
 
+	driftChecks     *prometheus.CounterVec
 	gitmirrorAbsent prometheus.Gauge
 
 	mu      sync.Mutex
@@ -74,6 +75,12 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 				"Stale (the branch has moved on), Rejected (the app is paused or not held), RequestFailed (the apply could not start) " +
 				"or Deferred (a dependency was not ready).",
 		}, []string{"outcome"}),
+		driftChecks: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "holdfast_holder_drift_checks_total",
+			Help: "Reads of a Kustomization's objects at its interval, by result. Unchanged saves the apply. An apply follows Changed, Unhealthy " +
+				"(also a dependency), Missing (an object is gone, or the app's account may not read it), ReadFailed, Periodic (the tenth " +
+				"interval) and Unproven (there is no apply to compare with, as after a push or a restart, or with a remote base).",
+		}, []string{"result"}),
 		gitmirrorAbsent: prometheus.NewGauge(prometheus.GaugeOpts{
 			Name: "holdfast_holder_gitmirror_absent",
 			Help: "1 while no gitmirror renews its Lease.",
@@ -82,6 +89,9 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 	}
 	for _, o := range answers {
 		m.requests.WithLabelValues(string(o))
+	}
+	for _, result := range flux.DriftResults {
+		m.driftChecks.WithLabelValues(string(result))
 	}
 	// An alert on the increase of a series misses its first count, unless the series starts at 0.
 	m.operations.WithLabelValues(string(v1alpha1.OperationSucceeded), string(v1alpha1.ReasonApplied), string(v1alpha1.OriginDeadline))
@@ -94,7 +104,7 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		Help: "Triggers with an apply that did not end within five minutes, or that another client began. You may want an alert if it " +
 			"is above 0 for longer than an apply may take.",
 	}, func() float64 { return count(cached, kind, isUnresolved) })
-	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, held, unresolved, m.Ready, m.Posts, m.gitmirrorAbsent, blockedPlans{cached, kind}, deployingAppliers{cached, kind}} {
+	for _, c := range []prometheus.Collector{m.operations, m.phases, m.takenBack, m.mismatches, m.requests, m.driftChecks, held, unresolved, m.Ready, m.Posts, m.gitmirrorAbsent, blockedPlans{cached, kind}, deployingAppliers{cached, kind}} {
 		if err := registry.Register(c); err != nil {
 			return nil, err
 		}

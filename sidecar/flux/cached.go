@@ -1,11 +1,13 @@
 package flux
 
 import (
+	"k8s.io/apimachinery/pkg/api/equality"
+
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
 )
 
-// CacheSuffices reports whether act may be performed although seen is from the cache. That is so for a report of progress
+// CacheSuffices reports whether act may be performed although seen is from the cache. That is so for a report of progress or of drift,
 // and three steps of an undisturbed trigger without a gate. None of them starts an apply.
 //
 // If the trigger in the cache is old, the write of its status fails. If the Kustomization is old, the guarded suspend fails.
@@ -25,7 +27,7 @@ func CacheSuffices(seen Seen, act hold.Action) bool {
 	if act.Verb != hold.Wait || act.Status == nil {
 		return false
 	}
-	if s.onlyReportsProgress(act) {
+	if s.onlyReportsProgress(act) || s.onlyReportsDrift(act) {
 		return true
 	}
 	if requested(seen.Kustomization) != op.SuspendToken || s.Applier.Hold != hold.Held {
@@ -47,6 +49,13 @@ func (s State) onlyReportsProgress(act hold.Action) bool {
 		return s.Pending() != nil && act.Reason == v1alpha1.ReasonProgressing
 	}
 	return s.Seen.Followed && s.isRoutine(*op) && next.InFlight() && (s.Run == Resumed || s.Run == Suspended)
+}
+
+// onlyReportsDrift reports whether act only says that drift is due. The holder reads again before it serves the request for that.
+func (s State) onlyReportsDrift(act hold.Action) bool {
+	drifted := s.Trigger.Status
+	drifted.Due = v1alpha1.ApplyDrift
+	return act.Event == nil && s.Trigger.Status.Due == "" && equality.Semantic.DeepEqual(hold.Own(drifted), *act.Status)
 }
 
 // AfterRecord returns seen as it is after act, if act has recorded a routine run that can be resumed at once. seen must be from the

@@ -27,6 +27,9 @@ func Decide(seen Seen) hold.Action {
 	if seen.Trigger.Spec.Hold == v1alpha1.HoldLocal && seen.Controller.Proxy == ProxyUnproven {
 		act.RecheckWithin(recheckProxy)
 	}
+	if s.awaitsDriftCheck() {
+		act.RecheckWithin(s.untilInterval())
+	}
 	if s.Applier.Hold == hold.Held && lags(seen.Kustomization) {
 		act.RecheckWithin(lagsFor - seen.Waited)
 	}

@@ -16,7 +16,7 @@ const passesWithin = 2500 * time.Millisecond
 // push to many Kustomizations, most runs wait, and their writes would slow the API server down when it is busiest.
 const queuedWithin = 10 * time.Second
 
-// behindWithin is how long behindSince and due drift may wait for another write. Until then, gitmirror usually asks for an apply, or
+// behindWithin is how long behindSince may wait for another write. Until then, gitmirror usually asks for an apply, or
 // says that a commit does not touch the Kustomization.
 const behindWithin = 5 * time.Second
 
@@ -74,9 +74,6 @@ func stepOf(seen Seen, act hold.Action) (began time.Time, within time.Duration) 
 		if s.onlyFallsBehind(*act.Status) {
 			return seen.Now.Add(-seen.BehindFor), behindWithin
 		}
-		if s.onlyDrifts(*act.Status) {
-			return act.Status.DriftAt.Time, behindWithin
-		}
 		return began, 0
 	}
 	resumes := s.Trigger.Status.Operation.Phase == v1alpha1.OperationRequested && op != nil && op.Phase == v1alpha1.OperationRunning
@@ -111,15 +108,6 @@ func (s State) settlesDrift(act hold.Action) bool {
 	return equality.Semantic.DeepEqual(op, *next)
 }
 
-// onlyDrifts reports whether next only adds that drift is due, which status.driftAt says already.
-func (s State) onlyDrifts(next v1alpha1.TriggerStatus) bool {
-	if next.Due != v1alpha1.ApplyDrift || next.DriftAt == nil {
-		return false
-	}
-	next.Due = ""
-	return equality.Semantic.DeepEqual(hold.Own(s.Trigger.Status), hold.Own(next))
-}
-
 // NewlyBehind reports whether the source has a commit that is not applied, and the status does not say so.
 func NewlyBehind(seen Seen) bool {
 	return seen.Trigger != nil && seen.Trigger.Status.BehindSince == nil && Observe(seen).Behind(&seen.Trigger.Status)
@@ -139,15 +127,12 @@ func (s State) onlyFallsBehind(next v1alpha1.TriggerStatus) bool {
 	return equality.Semantic.DeepEqual(hold.Own(s.Trigger.Status), hold.Own(next))
 }
 
-// differsOnlyInProgress reports whether two statuses are equal, apart from the operation, the conditions, behindSince, a deadline
-// that has not passed, and drift that driftAt has announced.
+// differsOnlyInProgress reports whether two statuses are equal, apart from the operation, the conditions, behindSince, and a deadline
+// that has not passed.
 func differsOnlyInProgress(was, is v1alpha1.TriggerStatus) bool {
 	is.Operation, is.Conditions, is.BehindSince = was.Operation, was.Conditions, was.BehindSince
 	if is.Deadline == nil || is.Deadline.RequestID == "" {
 		is.Deadline = was.Deadline
-	}
-	if is.Due == v1alpha1.ApplyDrift && was.Due == "" && was.DriftAt != nil {
-		is.Due = ""
 	}
 	return equality.Semantic.DeepEqual(hold.Own(was), hold.Own(is))
 }

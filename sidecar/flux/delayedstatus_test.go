@@ -26,8 +26,6 @@ func correctsDrift(s *Seen) {
 	op.SpecDigest, op.FinishedAt = SpecDigest(s.Kustomization), new(status.Moment(s.Now))
 }
 
-func atDriftAt(s *Seen) { s.Now = s.Trigger.Status.DriftAt.Time }
-
 // unwritten keeps the next step in memory, as the holder does after the suspend with the token t2.
 func unwritten(s *Seen) {
 	fresh := s.FreshToken
@@ -36,13 +34,10 @@ func unwritten(s *Seen) {
 	s.FreshToken = fresh
 }
 
-func TestTheStatusSaysWhenDriftIsDue(t *testing.T) {
-	s := seen(held, succeeded, correctsDrift, reported)
-	if st := s.Trigger.Status; st.DriftAt == nil || st.DriftAt.Sub(st.Operation.FinishedAt.Time) != time.Hour {
-		t.Errorf("drift is due at %v, after a run that ended at %v", st.DriftAt, st.Operation.FinishedAt)
-	}
-	if st := seen(held, succeeded, reported).Trigger.Status; st.DriftAt != nil {
-		t.Errorf("drift is due at %v, without drift correction", st.DriftAt)
+func TestTheTimeThatAnEarlierReleaseHasStoredForDriftGoes(t *testing.T) {
+	s := seen(held, succeeded, correctsDrift, reported, func(s *Seen) { s.Trigger.Status.DriftAt = &past })
+	if st := Decide(s).Status; st.DriftAt != nil || st.Due != "" {
+		t.Errorf("driftAt is %v, and %q is due", st.DriftAt, st.Due)
 	}
 }
 
@@ -80,8 +75,7 @@ func TestAStepIsWrittenOnlyIfItLasts(t *testing.T) {
 		{"a correction of drift that goes on", seen(settling, later(time.Second)), hold.Wait, passesWithin - time.Second},
 		{"a correction of drift that lasts", seen(settling, later(passesWithin)), hold.Wait, 0},
 		{"the verdict on a correction of drift", seen(settling, handled(t2), ran), hold.Wait, 0},
-		{"drift that has just become due", seen(atRest, atDriftAt), hold.Wait, behindWithin},
-		{"drift for which gitmirror does not ask", seen(atRest, atDriftAt, later(behindWithin)), hold.Wait, 0},
+		{"drift that has just become due", seen(atRest, later(time.Hour)), hold.Wait, 0},
 		{"a Kustomization that was just deleted", seen(atRest, deleted), hold.Wait, passesWithin},
 		{"a trigger that outlasts its Kustomization", seen(atRest, deleted, func(s *Seen) { s.GoneFor = passesWithin }), hold.Wait, 0},
 		{"a record", seen(held, behind, reported, request("r1", c1), inLine), hold.Wait, 0},

@@ -15,7 +15,12 @@ func SpecDigest(k *kustomizev1.Kustomization) string {
 	var spec digestedSpec
 	text, _ := json.Marshal(k.Spec)
 	_ = json.Unmarshal(text, &spec)
-	text, _ = json.Marshal(spec)
+	return jsonDigest(spec)
+}
+
+// jsonDigest identifies a value by its JSON. The value must be of a type that always has one.
+func jsonDigest[T any](value T) string {
+	text, _ := json.Marshal(value)
 	sum := sha256.Sum256(text)
 	return "sha256:" + hex.EncodeToString(sum[:16])
 }

@@ -32,6 +32,8 @@
 // A local hold has the same steps. It writes a view in place of spec.suspend; holdstate.go reads and writes both. choice.go says which hold a
 // Kustomization gets, and local.go and reconcile.go have the rules that only a local hold needs.
 //
+// At the interval, a run is due unless a drift check finds that nothing has changed; see driftcheck.go.
+//
 // These rules explain the order of the cases in Decide:
 //
 //   - The record comes before the resume. A crash may leave a record without a resume, but never a resume without a record.

@@ -66,6 +66,9 @@ type Seen struct {
 	// Look has the live objects, if the deadline has passed.
 	Look hold.Look
 
+	// Drift has the drift checks of this process. Nil: it makes none, and each interval ends with a run.
+	Drift *DriftMemory
+
 	// Frozen is the GitRepository that the operation in flight must freeze, or has frozen. Nil: there is none.
 	Frozen *sourcev1.GitRepository
 

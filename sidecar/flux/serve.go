@@ -61,7 +61,7 @@ func (s State) serve() hold.Action {
 	}
 	op := s.OperationFor(ask, commit)
 	op.Message = "the apply is about to begin"
-	op.SourceRef = s.repository().String()
+	op.SourceRef, op.SelfContained = s.repository().String(), ask.SelfContained && commit == ask.Commit
 	op.Generation, op.Controller = s.Seen.Kustomization.Generation, s.Seen.Controller.Leader
 	if len(spare) > 0 {
 		op.Sparing = s.skipping(spare)

@@ -44,7 +44,7 @@ func (s State) protectsEdits(ask *hold.Ask) bool {
 // waits until the Kustomization's interval is over. Flux alone would reset the object then.
 func (s State) sparesHotFixes(ask *hold.Ask) bool {
 	answer := s.Trigger.Status.LastHandledRequest
-	hasWaitedEnough := answer != nil && answer.NotSpared && s.Since(s.Applier.RanAt) >= s.Applier.DriftAfter
+	hasWaitedEnough := answer != nil && answer.NotSpared && s.Since(s.intervalBegan(s.Applier.RanAt)) >= s.Applier.DriftAfter
 	return ask.SpareChanged && !hasWaitedEnough && s.Seen.Controller.Marks && s.Due() != v1alpha1.ApplySpecChanged
 }
 

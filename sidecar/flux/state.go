@@ -93,7 +93,6 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld
 	}
 	a.InputsDigest, a.Needed, a.DriftAfter = inputsDigest(s.Seen.InputVersions, s.Seen.GitRepository), s.Seen.Turn.Needed, k.Spec.Interval.Duration
-	a.DriftsByInterval = true
 	if g := s.Seen.GitRepository; g != nil && !gitsource.FollowsBranch(g) {
 		a.OverruledBy = v1alpha1.OverrulePin
 	}
@@ -124,6 +123,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 	case s.OnApplier(op):
 		s.Run, s.Trace = runOf(op, k), traceOf(op, k, s.Local)
 	}
+	a.NoDriftFor = s.untilDrift()
 }
 
 // holdOf returns how far the trigger's hold on k is. The finalizer is a part of a stored hold: kustomize-controller writes the

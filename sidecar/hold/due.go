@@ -39,10 +39,18 @@ func (s State) due(r Report) (reason v1alpha1.ApplyReason, wait time.Duration) {
 		return "", 0
 	case s.missedStart(last):
 	case s.inheritsRun(r):
-		return s.dueAfterRun(a.DriftAfter)
+		return s.dueAtInterval(a.RanAt)
 	case last != nil && keptFieldsUnchecked(*last): // a kept field may have hidden a part of the commit
-	case last != nil && last.FinishedAt != nil && s.Since(*last.FinishedAt) < a.DriftAfter:
-		return "", a.DriftAfter - s.Since(*last.FinishedAt)
+	case last != nil && last.FinishedAt != nil:
+		return s.dueAtInterval(*last.FinishedAt)
+	}
+	return v1alpha1.ApplyDrift, 0
+}
+
+// dueAtInterval is due for an applier that corrects drift, and whose last run ended at that time.
+func (s State) dueAtInterval(ran metav1.Time) (v1alpha1.ApplyReason, time.Duration) {
+	if wait := max(s.Applier.DriftAfter-s.Since(ran), s.Applier.NoDriftFor); wait > 0 {
+		return "", wait
 	}
 	return v1alpha1.ApplyDrift, 0
 }
@@ -76,19 +84,6 @@ func (s State) isOffTarget(last *v1alpha1.Operation) bool {
 		return last.OffTarget
 	}
 	return s.Applier.OffTarget
-}
-
-// driftAt returns status.driftAt for the results of due. The time stays in the status until the correction begins.
-func (s State) driftAt(due v1alpha1.ApplyReason, wait time.Duration) *metav1.Time {
-	switch {
-	case !s.Applier.DriftsByInterval:
-		return nil
-	case due == v1alpha1.ApplyDrift:
-		return s.Trigger.Status.DriftAt
-	case wait > 0:
-		return new(status.Moment(s.Now.Add(wait)))
-	}
-	return nil
 }
 
 // IsRollback reports whether, in op, a user applied other files than gitmirror has asked for last. op may be nil.

@@ -23,7 +23,7 @@ func (t Trigger) withNewest(op v1alpha1.Operation, history []v1alpha1.Operation)
 	for _, old := range history {
 		old.Before, old.Generation, old.Controller = v1alpha1.Baseline{}, 0, ""
 		old.SpecDigest, old.InputsDigest = "", ""
-		old.SourceRef, old.FreezeToken = "", ""
+		old.SourceRef, old.FreezeToken, old.SelfContained = "", "", false
 		all = append(all, old)
 	}
 	return shorten(all, max(t.HistoryLimit, minHistory))

@@ -64,7 +64,7 @@ func TriggerOf(t v1alpha1.Trigger, meta metav1.ObjectMeta) Trigger {
 	spec := t.Common()
 	return Trigger{
 		ObjectMeta: meta, Kind: v1alpha1.KindOf(t), Status: *t.Reported(),
-		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection == v1alpha1.DriftCorrectionEnabled, Patience: patienceOf(spec),
+		Suspend: spec.Suspend, CorrectsDrift: spec.DriftCorrection.Corrects(), Patience: patienceOf(spec),
 		Pauses:       Pauses{OfTrigger: spec.Suspend, Details: spec.Pause},
 		HistoryLimit: int(spec.HistoryLimit),
 		Deadline:     cmp.Or(spec.Deadline, &metav1.Duration{Duration: v1alpha1.DefaultDeadline}).Duration,
@@ -143,7 +143,7 @@ type Applier struct {
 
 	MissedStart time.Time // when its controller started, and would have run it without the hold; zero if it has missed no such run
 
-	DriftsByInterval bool // DriftAfter is a fixed interval, and does not depend on the live objects
+	NoDriftFor time.Duration // for this long no interval ends, because a check that has found no drift stands in for a run
 
 	Charts            v1alpha1.ChartVersions // the versions that a plan is made with; InputsDigest identifies them
 	FirstInputsDigest string                 // the inputs that need no apply if the hold begins now; empty if they do not count before an operation

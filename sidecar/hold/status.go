@@ -159,7 +159,6 @@ func (s State) Write(a Action) Action {
 	if held.status == metav1.ConditionTrue {
 		var wait time.Duration
 		st.Due, wait = s.due(r)
-		st.DriftAt = s.driftAt(st.Due, wait)
 		a.RecheckWithin(wait)
 		wait, _ = s.requestDue(r)
 		a.RecheckWithin(wait)

@@ -9,6 +9,7 @@ const fullHoldPolicy = `
 spec:
   selector: {matchExpressions: [{key: team, operator: Exists}]}
   onPush: RunIfTouched
+  driftCorrection: Always
   firstPush: Immediate
   repositories:
     - url: https://git.example.org/team-a/fleet.git
@@ -51,6 +52,7 @@ var policyRules = slices.Concat(
 		{"HoldPolicy", "spec.chartRepositories[].url", "maxLength", "oci://" + letters(2042), "oci://" + letters(2043), tooLong + "2048"},
 		{"HoldPolicy", "spec.hold", "enum", "Local", "Remote", unknown},
 		{"HoldPolicy", "spec.firstPush", "enum", "Delayed", "Now", unknown},
+		{"HoldPolicy", "spec.driftCorrection", "enum", "Always", "On", unknown},
 		{"HoldPolicy", "spec.onPush", "enum", "Run", "Skip", unknown},
 		{"HoldPolicy", "spec.mode", "enum", "Watch", "Mirror", unknown},
 		{"HoldPolicy", "spec.repositories", "minItems", repositories(1), []any{}, "should have at least 1 items"},

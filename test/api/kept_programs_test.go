@@ -294,7 +294,8 @@ func (keptCommits) Same(a, b string) bool                      { return a == b }
 func (keptCommits) AreEdits(run.Range) bool                    { return false }
 func (keptCommits) KSOPSDigest(string, string) (string, error) { return "", nil }
 
-func (keptCommits) HasOpenRange(string) bool { return false }
+func (keptCommits) IsSelfContained(string) bool { return false }
+func (keptCommits) HasOpenRange(string) bool    { return false }
 
 func (keptCommits) Parent(string) string { return "" }
 

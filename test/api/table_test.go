@@ -321,7 +321,7 @@ func statusRules(kind string) []row {
 		{kind, "status.source.claims.obstacle", "maxLength", letters(1024), letters(1025), tooLong + "1024"},
 		{kind, "status.source.branch", "maxLength", letters(255), letters(256), tooLong + "255"},
 		{kind, "status.source.namespace", "maxLength", letters(63), letters(64), tooLong + "63"},
-		{kind, "spec.driftCorrection", "enum", "Enabled", "On", unknown},
+		{kind, "spec.driftCorrection", "enum", "Always", "On", unknown},
 		{kind, "spec.onEdit", "enum", "Run", "Skip", unknown},
 		{kind, "spec.onTakeBack", "enum", "Report", "Delete", unknown},
 		{kind, "spec.pendingEdits", "enum", "SpareObject", "Keep", unknown},

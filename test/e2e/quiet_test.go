@@ -65,12 +65,13 @@ func heldChain(ctx context.Context, name string) *scene.Fleet {
 }
 
 var _ = Describe("A cluster in which nothing changes", Label("quiet"), func() {
-	// A slow correction reports its progress in a fourth write, so no other story may keep kustomize-controller busy.
-	It("has its drift corrected with three writes of the trigger", Label("alone", "soak", "variant"), storyBound, func(ctx SpecContext) {
+	// A slow correction reports its progress in a fifth write, so no other story may keep kustomize-controller busy.
+	It("has its drift corrected with four writes of the trigger", Label("alone", "soak", "variant"), storyBound, func(ctx SpecContext) {
 		t := team(ctx, scene.Options{Name: "quiet-drift", Editors: &v1alpha1.Editors{}})
 		Expect(t.AwaitApplied(ctx, pushLevel(ctx, t, "warn"))).NotTo(BeNil())
+		patched(ctx, t.Name, "fluxtrigger", "web", `{"spec":{"driftCorrection":"Always"}}`)
 		by(ctx, t, "kustomization", `{"spec":{"interval":"2s"}}`)
-		Eventually(writesOfCorrections(ctx, t), time.Minute).Should(Receive(Equal(3)), "the request, the record and the verdict")
+		Eventually(writesOfCorrections(ctx, t), time.Minute).Should(Receive(Equal(4)), "that it is due, the request, the record and the verdict")
 
 		By("the correction undoes what a service account has changed that is no editor")
 		editLevel(ctx, cluster.Deployer, t.Name, "drifted")

@@ -101,6 +101,7 @@ func (p Plan) request(ask *v1alpha1.ApplyRequest) (request *v1alpha1.ApplyReques
 		request.SpareChanged = scope.onlyEdits && !p.seen.ArgoCD
 		onlyEdits = scope.onlyEdits
 	}
+	request.SelfContained = ask.Reason == v1alpha1.ApplyDrift && !p.seen.ArgoCD && p.seen.Git.IsSelfContained(ask.Commit)
 	claimsStays := p.seen.Claimed != nil && len(p.staying) > 0
 	request.OrNewer = len(kept)+len(skipped) == 0 && !request.SpareChanged && !claimsStays && !p.isTrial
 	return request, onlyEdits

@@ -53,6 +53,8 @@ type Seen struct {
 type Git interface {
 	// Same reports whether the applier provably reads the same files at two commits.
 	Same(a, b string) bool
+	// IsSelfContained reports whether the applier provably reads only files of a commit.
+	IsSelfContained(commit string) bool
 	// Includes reports whether a commit has all of an older one.
 	Includes(newer, older string) bool
 	// Parent returns the first parent of a commit, or "" if that is not known.

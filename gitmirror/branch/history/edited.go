@@ -204,6 +204,11 @@ func (r Reader) HasOpenRange(commit string) bool {
 	return err != nil || render.HasOpenRange(r.root(), r.Reading.Settings, files)
 }
 
+// IsSelfContained reports whether the applier provably reads only files of a commit.
+func (r Reader) IsSelfContained(commit string) bool {
+	return r.root() != "" && r.digest(commit) != commit
+}
+
 // digest identifies what the applier reads at a commit. If that is not known, it is the commit itself.
 func (r Reader) digest(commit string) string {
 	if !r.Closed {

@@ -43,7 +43,7 @@ func readAs(ctx context.Context, c client.Reader, updaters imageUpdaters, t v1al
 		if a.GitSource() == nil && controller.ParentRef(t) == nil {
 			return nil
 		}
-		target.CorrectsDrift = a.MayHaveCharts() && t.Common().DriftCorrection == v1alpha1.DriftCorrectionEnabled
+		target.CorrectsDrift = a.MayHaveCharts() && t.Common().DriftCorrection.Corrects()
 		if n := len(a.Status.History); n > 0 && t.Reported().Operation == nil && !target.Unheld {
 			// The hold began without a sync. The next one would undo edits that Argo CD has left alone.
 			last := a.Status.History[n-1]

@@ -29,8 +29,6 @@ type observed struct {
 	claimed run.Claimable // nil unless Argo CD keeps the fields itself
 
 	annotated []v1alpha1.IgnoredFields // for status.ignoredByAnnotation
-
-	untilDrift time.Duration // 0 unless a correction of drift will become due
 }
 
 // observe reads the GitTargets of a trigger, and brings the memory of the trigger up to date.
@@ -41,8 +39,6 @@ func (r *Reconciler) observe(ctx context.Context, t v1alpha1.Trigger) (observed,
 		return observed{}, err
 	}
 	st := t.Reported()
-	var untilDrift time.Duration
-	st.Due, untilDrift = apply.Due(*st, now) // t is a copy, and gitmirror never writes this field
 	memory := r.recall(t)
 	branch := apply.Fold(targets.bound, targets.others, now.Add(-t.Common().MaxWait.Duration)).Follow(targets.unfetchedFor(t))
 	if len(targets.bound) > 0 {
@@ -66,7 +62,7 @@ func (r *Reconciler) observe(ctx context.Context, t v1alpha1.Trigger) (observed,
 		targets.repairSince = cmp.Or(targets.repairSince, targets.rewoundAt, branch.MovedAt)
 	}
 	holder := memory.Holder(*st, lease, now)
-	seen := observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory, untilDrift: untilDrift}
+	seen := observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}
 	if st.Source.KeepsByClaims() {
 		seen.claimed = r.Mirror.Claimable(ctx, targets.boundNames)
 	}

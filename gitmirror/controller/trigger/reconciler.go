@@ -206,7 +206,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.announceRun(ctx, t, plan, orders)
 	}
 	wait := decision.Wait
-	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilDrift, seen.untilUnfetchable()} {
+	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
 		wait = apply.Sooner(wait, other)
 	}
 	return ctrl.Result{RequeueAfter: wait}, nil

@@ -41,13 +41,19 @@ type cluster struct {
 	inventories *memo[client.ObjectKey, sets.Set[v1alpha1.ObjectReference]]
 }
 
-// connect returns a cluster that knows no kind yet, because kinds come and go. user is impersonated, unless it is empty.
-func connect(config *rest.Config, user string) (c cluster, err error) {
+// configAs returns a copy of config that impersonates user, unless that is empty.
+func configAs(config *rest.Config, user string) *rest.Config {
 	config = rest.CopyConfig(config)
 	config.QPS, config.WarningHandler, config.WarningHandlerWithContext = -1, rest.NoWarnings{}, rest.NoWarnings{} // a warning can quote a value
 	if user != "" {
 		config.Impersonate = rest.ImpersonationConfig{UserName: user}
 	}
+	return config
+}
+
+// connect returns a cluster that knows no kind yet, because kinds come and go. user is impersonated, unless it is empty.
+func connect(config *rest.Config, user string) (c cluster, err error) {
+	config = configAs(config, user)
 	c.censuses = &memo[string, *census]{}
 	c.inventories = &memo[client.ObjectKey, sets.Set[v1alpha1.ObjectReference]]{}
 	if c.discovery, err = discovery.NewDiscoveryClientForConfig(config); err == nil {

@@ -90,16 +90,25 @@ func (f *Flux) connectAs(ctx context.Context, k *kustomizev1.Kustomization) (clu
 	if err != nil {
 		return cluster{}, err
 	}
+	user, err := f.userFor(k)
+	if err != nil {
+		return cluster{}, err
+	}
+	return connect(config, user)
+}
+
+// userFor returns whom Flux impersonates for k, or "" if it uses its own account or that of the kubeconfig.
+func (f *Flux) userFor(k *kustomizev1.Kustomization) (string, error) {
 	account := k.Spec.ServiceAccountName
 	switch {
 	case account == "" && f.DefaultAccount == nil:
-		return cluster{}, fmt.Errorf("the holder does not know as whom Flux applies; restart kustomize-controller, or set spec.serviceAccountName of %s", nameOf(k))
+		return "", fmt.Errorf("the holder does not know as whom Flux applies; restart kustomize-controller, or set spec.serviceAccountName of %s", nameOf(k))
 	case account == "" && *f.DefaultAccount == "":
-		return connect(config, "")
+		return "", nil
 	case account == "":
 		account = *f.DefaultAccount
 	}
-	return connect(config, "system:serviceaccount:"+k.Namespace+":"+account)
+	return "system:serviceaccount:" + k.Namespace + ":" + account, nil
 }
 
 func nameOf(k *kustomizev1.Kustomization) string {

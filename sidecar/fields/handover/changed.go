@@ -10,6 +10,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,8 +25,9 @@ const listFrom = 4
 
 // collection is what one list returns.
 type collection struct {
-	kind      schema.GroupVersionKind
-	namespace string
+	kind       schema.GroupVersionKind
+	namespace  string
+	hasContent bool // else only the metadata is read
 }
 
 // Owners has the managed fields of some objects of a Kustomization at one moment.
@@ -66,52 +69,85 @@ func labelsOf(k v1alpha1.NamespacedReference) client.MatchingLabels {
 // beside the other objects.
 func managedFieldsOf(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
 ) (map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry, error) {
-	collections := map[collection][]v1alpha1.InventoryObject{}
-	for _, o := range objects {
-		in := collection{schema.GroupVersionKind{Group: o.Group, Version: o.Version, Kind: o.Kind}, o.Namespace}
-		collections[in] = append(collections[in], o)
-	}
-	var mu sync.Mutex
 	all := map[v1alpha1.InventoryObject][]metav1.ManagedFieldsEntry{}
-	_, err := each(slices.Collect(maps.Keys(collections)), func(in collection) (string, error) {
-		entries, err := in.managedFields(ctx, c, applied, collections[in])
-		mu.Lock()
-		defer mu.Unlock()
-		for _, o := range collections[in] {
-			all[o] = entries[o.Name]
-		}
-		return "", err
-	})
+	noContent := func(schema.GroupKind) bool { return false }
+	err := readEach(ctx, c, applied, objects, noContent, func(o v1alpha1.InventoryObject, live metav1.Object) { all[o] = live.GetManagedFields() })
 	return all, err
 }
 
-// managedFields returns the entries of objects, by name. It reads those singly that the list lacks, because kubectl replace drops
+// ReadEach reads objects as ReadOwners does, and calls visit for one at a time. It leaves out those that do not exist, or that c may
+// not read. visit gets an Unstructured if needsContent is true for the kind, and otherwise only the metadata.
+func ReadEach(ctx context.Context, c client.Reader, k *kustomizev1.Kustomization, objects []v1alpha1.InventoryObject,
+	needsContent func(schema.GroupKind) bool, visit func(v1alpha1.InventoryObject, metav1.Object),
+) error {
+	return readEach(ctx, c, labelsOf(v1alpha1.NamespacedReference{Namespace: k.Namespace, Name: k.Name}), objects, needsContent, visit)
+}
+
+func readEach(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
+	needsContent func(schema.GroupKind) bool, visit func(v1alpha1.InventoryObject, metav1.Object),
+) error {
+	collections := map[collection][]v1alpha1.InventoryObject{}
+	for _, o := range objects {
+		kind := schema.GroupVersionKind{Group: o.Group, Version: o.Version, Kind: o.Kind}
+		in := collection{kind, o.Namespace, needsContent(kind.GroupKind())}
+		if !slices.Contains(collections[in], o) {
+			collections[in] = append(collections[in], o)
+		}
+	}
+	var mu sync.Mutex
+	_, err := each(slices.Collect(maps.Keys(collections)), func(in collection) (string, error) {
+		found, err := in.read(ctx, c, applied, collections[in])
+		mu.Lock()
+		defer mu.Unlock()
+		for _, o := range collections[in] {
+			if live := found[o.Name]; live != nil {
+				visit(o, live)
+			}
+		}
+		return "", err
+	})
+	return err
+}
+
+// read returns objects by name. It reads those singly that the list lacks, because kubectl replace drops
 // Flux's labels, and because Flux needs no right to list.
-func (in collection) managedFields(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
-) (map[string][]metav1.ManagedFieldsEntry, error) {
-	list := &metav1.PartialObjectMetadataList{}
+func (in collection) read(ctx context.Context, c client.Reader, applied client.MatchingLabels, objects []v1alpha1.InventoryObject,
+) (map[string]client.Object, error) {
+	found := map[string]client.Object{}
 	if len(objects) >= listFrom {
-		list.SetGroupVersionKind(in.kind.GroupVersion().WithKind(in.kind.Kind + "List"))
+		_, list := in.empty()
 		if err := ignoreUnreadable(c.List(ctx, list, client.InNamespace(in.namespace), applied)); err != nil {
 			return nil, err
 		}
-	}
-	entries := map[string][]metav1.ManagedFieldsEntry{}
-	for _, live := range list.Items {
-		entries[live.Name] = live.ManagedFields
+		_ = meta.EachListItem(list, func(item runtime.Object) error { // it fails only for what is no list
+			live := item.(client.Object)
+			found[live.GetName()] = live
+			return nil
+		})
 	}
 	for _, o := range objects {
-		if _, listed := entries[o.Name]; listed {
+		if found[o.Name] != nil {
 			continue
 		}
-		live := &metav1.PartialObjectMetadata{}
-		live.SetGroupVersionKind(in.kind)
-		if err := ignoreUnreadable(c.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, live)); err != nil {
+		live, _ := in.empty()
+		if err := c.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, live); err == nil {
+			found[o.Name] = live
+		} else if ignoreUnreadable(err) != nil {
 			return nil, err
 		}
-		entries[o.Name] = live.ManagedFields
 	}
-	return entries, nil
+	return found, nil
+}
+
+// empty returns an object and a list to read into.
+func (in collection) empty() (one client.Object, list client.ObjectList) {
+	one, list = &metav1.PartialObjectMetadata{}, &metav1.PartialObjectMetadataList{}
+	if in.hasContent {
+		one, list = &unstructured.Unstructured{}, &unstructured.UnstructuredList{}
+	}
+	one.GetObjectKind().SetGroupVersionKind(in.kind)
+	list.GetObjectKind().SetGroupVersionKind(in.kind.GroupVersion().WithKind(in.kind.Kind + "List"))
+	return one, list
 }
 
 func ignoreUnreadable(err error) error {

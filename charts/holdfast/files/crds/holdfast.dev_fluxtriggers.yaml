@@ -118,9 +118,11 @@ spec:
                 description: |-
                   DriftCorrection set to Enabled corrects drift when Flux or Argo CD would do so without Holdfast: at the interval of a
                   Kustomization, or when an Application with selfHeal is OutOfSync. The correction waits until all edits are in Git.
-                  Default: Enabled.
+                  If nothing has changed, a Kustomization is applied only at each tenth interval. With Always, it is applied at each, which
+                  suits an alert on the age of the last apply. For an Application, Always is the same as Enabled. Default: Enabled.
                 enum:
                 - Enabled
+                - Always
                 - Disabled
                 type: string
               firstPush:
@@ -945,9 +947,8 @@ spec:
                 - since
                 type: object
               driftAt:
-                description: |-
-                  DriftAt is when the next correction of drift is due, UTC. gitmirror asks for it then. If gitmirror does not, due says Drift
-                  some seconds later. The time stays in the past while a pause or an unpushed edit delays the correction. Absent during an apply.
+                description: DriftAt has no effect. Earlier releases have stored it,
+                  and the holder removes it.
                 format: date-time
                 type: string
               dryRuns:
@@ -1858,6 +1859,10 @@ spec:
                             to the next try. Absent if the applier would not try again.
                           type: string
                       type: object
+                    selfContained:
+                      description: SelfContained is true if the request has said so
+                        of the operation's commit.
+                      type: boolean
                     sourceRef:
                       description: SourceRef is namespace and name of the GitRepository
                         that has the commit.
@@ -3582,6 +3587,10 @@ spec:
                           to the next try. Absent if the applier would not try again.
                         type: string
                     type: object
+                  selfContained:
+                    description: SelfContained is true if the request has said so
+                      of the operation's commit.
+                    type: boolean
                   sourceRef:
                     description: SourceRef is namespace and name of the GitRepository
                       that has the commit.
@@ -4167,6 +4176,11 @@ spec:
                       synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others, nor
                       for a push if spec.onPush is RunIfTouched. Absent if the folder has changed.
                     type: string
+                  selfContained:
+                    description: |-
+                      SelfContained is true for a correction of drift if the Kustomization provably reads only files of the commit, and so no
+                      remote base. Only then may the holder leave out later corrections.
+                    type: boolean
                   spare:
                     description: Spare are objects with edits that cannot be pushed.
                       The run of a Kustomization skips them, and applies no other

@@ -193,6 +193,15 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              driftCorrection:
+                description: |-
+                  DriftCorrection sets spec.driftCorrection of the triggers. With Always, a Kustomization is applied at each interval, also if
+                  nothing has changed. Without this field, a new trigger gets Enabled, and an existing one keeps its value.
+                enum:
+                - Enabled
+                - Always
+                - Disabled
+                type: string
               editors:
                 description: Editors says whose writes are edits. By default, those
                   of people and of Argo CD's UI are.
