@@ -34,7 +34,7 @@ spec:
   #onPush: RunIfTouched
   # How long a commit may wait if there are always new edits. Default: 5m.
   #maxWait: 5m
-  # Also applies at the Kustomization's interval, once all edits are in Git. Default: Enabled.
+  # Also applies at the Kustomization's interval, if something has changed. Always applies at each interval. Default: Enabled.
   #driftCorrection: Enabled
   # What happens to the applied objects when the Kustomization is deleted while it is held. Resume (default): Flux does
   # what its deletionPolicy and prune say. Orphan: all objects stay.

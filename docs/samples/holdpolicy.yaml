@@ -18,6 +18,8 @@ spec:
   #hold: Local
   # Run applies a Kustomization for each push, also if none of its files has changed. Default: RunIfTouched.
   #onPush: Run
+  # Always applies a Kustomization at each interval, also if nothing has changed. Default: Enabled.
+  #driftCorrection: Always
   # A scale to 0, a suspension and a deletion are committed only by holdfast save --keep (docs/guides/daily-work.md#stop-an-app-for-a-while). Default: true.
   #temporaryEdits: true
   # An edit that Git has no place for stays live this long, or until Git has another value for its field. With 0s, the next apply undoes it. Default: 72h.
