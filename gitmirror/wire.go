@@ -168,11 +168,12 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 	}
 	saves := &commitrequest.Reconciler{Client: mgr.GetClient(), Mirror: m, Undoer: m, Clusters: clusters, Clock: now, Start: term.Began, Keep: s.keep}
 	remoteSaves := &commitrequest.SourceRequests{Core: saves, Changed: wakeTriggers}
+	skips := trigger.NewSkipWriter(mgr.GetClient())
 	for _, kind := range kinds {
 		name := v1alpha1.KindOf(kind())
 		asks := &trigger.Reconciler{
 			Client: mgr.GetClient(), New: kind, Mirror: m, Sources: remoteSaves, Clock: now, Lease: holders.Lease, NewID: rand.Text, Requests: requests,
-			Notices: notices, Chat: toChat,
+			Skips: skips, Notices: notices, Chat: toChat,
 		}
 		stranded := &trigger.StrandedReconciler{Client: mgr.GetClient(), Uncached: mgr.GetAPIReader(), New: kind, Clock: now, Lease: holders.Lease}
 		if err := errors.Join(asks.SetupWithManager(mgr, branchMoved[name], holderTurned[name]), stranded.SetupWithManager(mgr)); err != nil {
@@ -198,6 +199,7 @@ func wire(ctx context.Context, mgr ctrl.Manager, s settings, term *lease.Term, p
 		mgr.Add(ports.Lead(mirroring, noticed)),
 		mgr.Add(clusters),
 		mgr.Add(keyStore),
+		skips.SetupWithManager(mgr),
 		providers.SetupWithManager(mgr, authorsTurned),
 		(&provider.GitReconciler{Client: mgr.GetClient(), Secrets: secrets, Clock: now, Probe: m.Probe, Chat: toChat}).SetupWithManager(mgr),
 		(&gittarget.WatchRuleReconciler{Client: mgr.GetClient(), Clusters: clusters, Clock: now}).SetupWithManager(mgr),

@@ -120,7 +120,7 @@ type Signature struct {
 	Email string `json:"email"`
 }
 
-// GitProviderStatus is what gitmirror found when it connected to the server.
+// GitProviderStatus is what gitmirror found when it connected to the server, and which commits the apps may skip.
 type GitProviderStatus struct {
 	// ObservedGeneration is the generation of the spec that the conditions describe.
 	// +optional
@@ -145,6 +145,13 @@ type GitProviderStatus struct {
 	// Failure is why the last connection to the server has failed. The message of the condition Ready adds the remedy.
 	// +optional
 	Failure string `json:"failure,omitempty"`
+
+	// Skips are the newest commits that have left apps of this repository untouched. The triggers of those apps get no request for
+	// them, so their status.request names an older commit. A trigger that is missing here gets a request.
+	// +kubebuilder:validation:MaxItems=200
+	// +listType=atomic
+	// +optional
+	Skips []Skip `json:"skips,omitempty"`
 
 	// Conditions: Ready, Reconciling, Stalled.
 	// +listType=map

@@ -20,6 +20,7 @@ import (
 const (
 	byTrigger = "trigger" // GitTargets, by triggerKey
 	byFolder  = "folder"  // GitTargets and triggers, by folderKeys
+	byBranch  = "branch"  // GitTargets that name a trigger, by branchKey
 	ByTarget  = "target"  // WatchRules and CommitRequests, by the namespace and name of their GitTarget
 	ByAwaits  = "awaits"  // CommitRequests that wait for an apply, by AwaitsApply
 
@@ -49,6 +50,13 @@ func indexes() []index {
 			}
 			return folderKeys(spec.Branch, spec.Path)
 		}},
+		{&v1alpha1.GitTarget{}, byBranch, func(o client.Object) []string {
+			target := o.(*v1alpha1.GitTarget)
+			if target.Spec.ApplyTriggerRef == nil {
+				return nil
+			}
+			return []string{branchKey(target)}
+		}},
 		{&v1alpha1.FluxTrigger{}, byFolder, appliedFolderKeys},
 		{&v1alpha1.ArgoCDTrigger{}, byFolder, appliedFolderKeys},
 		{&v1alpha1.WatchRule{}, ByTarget, func(o client.Object) []string {
@@ -77,6 +85,19 @@ func AddIndexes(ctx context.Context, cache client.FieldIndexer) error {
 }
 
 func triggerKey(kind, namespace, name string) string { return kind + "/" + namespace + "/" + name }
+
+func branchKey(t *v1alpha1.GitTarget) string {
+	return t.Namespace + "/" + t.Spec.GitProviderRef.Name + "/" + t.Spec.Branch
+}
+
+// SharesBranch reports whether another GitTarget with a trigger has the GitProvider and the branch of a target.
+func SharesBranch(ctx context.Context, c client.Reader, target *v1alpha1.GitTarget) (bool, error) {
+	var list v1alpha1.GitTargetList
+	if err := c.List(ctx, &list, client.MatchingFields{byBranch: branchKey(target)}, client.Limit(2), client.UnsafeDisableDeepCopy); err != nil {
+		return false, fmt.Errorf("list GitTargets: %w", err)
+	}
+	return len(list.Items) > 1, nil
+}
 
 // TargetOfRule names the GitTarget of a WatchRule.
 func TargetOfRule(rule *v1alpha1.WatchRule) client.ObjectKey {

@@ -34,6 +34,9 @@ type Seen struct {
 	Others       []Seen // the other triggers that name the same Application
 	Lease        string // namespace and name of this holder's Lease
 
+	// BehindFor is how long this process has seen that NewlyBehind is true.
+	BehindFor time.Duration
+
 	// GitmirrorAbsent reports whether no gitmirror renews its Lease.
 	GitmirrorAbsent bool
 
@@ -153,7 +156,7 @@ func Observe(seen Seen) State {
 		Now: seen.Now, FreshToken: seen.FreshToken, ClusterUID: seen.ClusterUID, HandBackWithin: cmp.Or(seen.HandBackWithin, handBackWithin), Lease: seen.Lease,
 		Trigger: hold.TriggerOf(t, t.ObjectMeta),
 		Binding: seen.Binding, Gate: seen.Gate, GitmirrorAbsent: seen.GitmirrorAbsent, GitmirrorSilence: seen.GitmirrorSilence, Look: seen.Look,
-		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace),
+		Granted: hold.Grants(t, seen.KubeProvider, seen.Admitted, ref.Namespace), BehindFor: seen.BehindFor,
 		Applier: hold.Applier{Name: "Application " + ref.Namespace + "/" + ref.Name, Rest: v1alpha1.ReasonAutomatedSyncOff, Halted: "without automated sync"},
 	}}
 	for _, o := range seen.Others {

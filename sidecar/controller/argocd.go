@@ -79,11 +79,17 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	if live {
 		read = r.Live
 	}
-	s := argocdSeen{argocd.Seen{Now: r.Now().UTC(), FreshToken: r.NewToken(), ClusterUID: r.ClusterUID, Lease: r.Heartbeat}, r.Client, k.Reach(r)}
+	s := argocdSeen{client: r.Client, objects: k.Reach(r)}
+	s.Seen = argocd.Seen{Now: r.Now().UTC(), FreshToken: r.NewToken(), ClusterUID: r.ClusterUID, Lease: r.Heartbeat}
 	trigger, err := get(ctx, read, key, &v1alpha1.ArgoCDTrigger{})
 	if err != nil || trigger == nil {
 		return s, err
 	}
+	candidates, err := r.candidates(ctx, trigger)
+	if err != nil {
+		return s, err
+	}
+	s.Joined = binding.JoinSkips(trigger, binding.SkipsFor(trigger, candidates))
 	s.Trigger = trigger
 	s.GitmirrorAbsent, s.GitmirrorSilence = r.gitmirror.absent(trigger), r.gitmirror.silence()
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
@@ -104,7 +110,7 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 	if s.MovedTo, err = s.objects.MovedTo(ctx, named); err != nil {
 		return s, err
 	}
-	if s.Seen, err = mayHoldApplication(ctx, r, s.Seen, named); err != nil {
+	if s.Seen, err = mayHoldApplication(ctx, r, s.Seen, named, candidates); err != nil {
 		return s, err
 	}
 	if argocd.NeedsProof(s.Seen) {
@@ -137,11 +143,15 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 		if o.Parent, err = k.parentOf(ctx, r, o.Trigger); err != nil {
 			return s, err
 		}
-		if o, err = mayHoldApplication(ctx, r, o, named); err != nil {
+		if candidates, err = r.candidates(ctx, t); err != nil {
+			return s, err
+		}
+		if o, err = mayHoldApplication(ctx, r, o, named, candidates); err != nil {
 			return s, err
 		}
 		s.Others = append(s.Others, o)
 	}
+	s.BehindFor = r.memory.behind.elapsed(key, argocd.NewlyBehind(s.Seen), s.Now)
 	if live && argocd.Observe(s.Seen).IsOverdue() {
 		s.Look = r.look(ctx, trigger, func(ctx context.Context, secretNamespaces []string) ([]hold.LiveObject, error) {
 			return r.liveObjectsOf(ctx, s, secretNamespaces)
@@ -151,11 +161,8 @@ func (k ArgoCD) observe(ctx context.Context, r *Reconciler, key types.Namespaced
 }
 
 // mayHoldApplication adds to s what decides whether its trigger may hold the Application that it names.
-func mayHoldApplication(ctx context.Context, r *Reconciler, s argocd.Seen, named *application.Application) (argocd.Seen, error) {
-	candidates, err := r.candidates(ctx, s.Trigger)
-	if err != nil {
-		return s, err
-	}
+func mayHoldApplication(ctx context.Context, r *Reconciler, s argocd.Seen, named *application.Application, candidates []binding.Candidate) (argocd.Seen, error) {
+	var err error
 	if s.KubeProvider, s.Admitted, err = r.provider(ctx, s.Trigger); err != nil {
 		return s, err
 	}
@@ -179,6 +186,7 @@ func mayHoldApplication(ctx context.Context, r *Reconciler, s argocd.Seen, named
 // argocdSeen is what was read about an ArgoCDTrigger.
 type argocdSeen struct {
 	argocd.Seen
+	binding.Joined
 	client  client.Client
 	objects fieldclient.ArgoCD
 }
@@ -197,7 +205,7 @@ func (s argocdSeen) applierVersion() string {
 	return s.Application.ResourceVersion
 }
 
-func (s argocdSeen) decide() hold.Action { return argocd.Decide(s.Seen) }
+func (s argocdSeen) decide() hold.Action { return argocd.WithoutPassing(s.Seen, argocd.Decide(s.Seen)) }
 
 // cacheSuffices is never true, because no token proves that an Application in the cache has the holder's last write.
 func (argocdSeen) cacheSuffices(hold.Action) bool { return false }

@@ -97,6 +97,7 @@ func (f *Flux) List() v1alpha1.TriggerList { return &v1alpha1.FluxTriggerList{} 
 // fluxSeen is what was read about a FluxTrigger.
 type fluxSeen struct {
 	flux.Seen
+	binding.Joined
 	flux   *Flux
 	client client.Client
 }
@@ -151,7 +152,8 @@ func (s fluxSeen) perform(ctx context.Context, a hold.Action) error {
 }
 
 func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.NamespacedName, live bool) (seen, error) {
-	s, err := f.see(ctx, r, trigger, live)
+	var joined binding.Joined
+	s, err := f.see(ctx, r, trigger, live, &joined)
 	if err == nil && f.Readers != nil {
 		s.Drift = f.driftChecks.recall(trigger, s)
 		err = f.checkDrift(ctx, r, trigger, s)
@@ -173,12 +175,13 @@ func (f *Flux) observe(ctx context.Context, r *Reconciler, trigger types.Namespa
 			return f.liveObjects(ctx, s.Kustomization, secretNamespaces)
 		})
 	}
-	return fluxSeen{s, f, r.Client}, err
+	return fluxSeen{s, joined, f, r.Client}, err
 }
 
 // see reads the objects that flux.Decide needs. It reads no Flux objects from the API server for a trigger that no GitTarget names
 // and that holds nothing. It leaves out objects that the trigger's namespace has no access to, and a source that Flux denies.
-func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName, live bool) (flux.Seen, error) {
+// It sets joined if the trigger skips a commit.
+func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName, live bool, joined *binding.Joined) (flux.Seen, error) {
 	read := client.Reader(r.Client)
 	if live {
 		read = r.Live
@@ -188,15 +191,16 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	if err != nil || trigger == nil {
 		return s, err
 	}
+	candidates, err := r.candidates(ctx, trigger)
+	if err != nil {
+		return s, err
+	}
+	*joined = binding.JoinSkips(trigger, binding.SkipsFor(trigger, candidates))
 	s.Trigger, s.Followed, s.Controller = trigger, r.memory.follows(trigger), f.controller(r, nil)
 	s = flux.WithUnwritten(s, r.memory.unwritten(key))
 	trigger = s.Trigger
 	s.GitmirrorAbsent, s.GitmirrorSilence = r.gitmirror.absent(trigger), r.gitmirror.silence()
 	if s.Gate, err = r.gate(ctx, trigger); err != nil {
-		return s, err
-	}
-	candidates, err := r.candidates(ctx, trigger)
-	if err != nil {
 		return s, err
 	}
 	if s, err = mayHold(ctx, r, s, candidates); err != nil {

@@ -88,6 +88,7 @@ func (m *memory) forget(trigger types.NamespacedName) {
 	m.written.forget(trigger)
 	m.waiting.elapsed(trigger, "", time.Time{})
 	m.unread.elapsed(trigger, "", time.Time{})
+	m.behind.elapsed(trigger, false, time.Time{})
 	m.absenceTold.Delete(trigger)
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -99,8 +99,11 @@ type Kind interface {
 
 // seen is what was read for one decision.
 type seen interface {
-	// trigger returns the trigger, or nil if it is deleted.
+	// trigger returns the trigger, or nil if it is deleted. Its status has the commit that it skips, see binding.JoinSkips.
 	trigger() v1alpha1.Trigger
+
+	// WithStoredAnswer returns a status without the answer that stands for that skip.
+	WithStoredAnswer(st v1alpha1.TriggerStatus) v1alpha1.TriggerStatus
 
 	// applierVersion returns the resourceVersion of the applier, or "" if there is none.
 	applierVersion() string

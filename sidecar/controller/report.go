@@ -27,7 +27,7 @@ func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
 	if first {
 		r.tell(ctx, s, a)
 	}
-	if err := r.write(ctx, s.trigger(), a); err != nil {
+	if err := r.write(ctx, s, a); err != nil {
 		return err
 	}
 	r.Metrics.observe(s.trigger(), r.Now(), a)
@@ -40,11 +40,12 @@ func (r *Reconciler) report(ctx context.Context, s seen, a hold.Action) error {
 }
 
 // write writes the status of the action.
-func (r *Reconciler) write(ctx context.Context, t v1alpha1.Trigger, a hold.Action) error {
+func (r *Reconciler) write(ctx context.Context, s seen, a hold.Action) error {
 	if a.Status == nil {
 		return nil
 	}
-	kind, now, next := v1alpha1.KindOf(t), hold.Own(*t.Reported()), hold.Own(*a.Status)
+	t := s.trigger()
+	kind, now, next := v1alpha1.KindOf(t), hold.Own(s.WithStoredAnswer(*t.Reported())), hold.Own(s.WithStoredAnswer(*a.Status))
 	err := report.Status(ctx, r.Client, v1alpha1.HolderFieldManager, kind, t, now, next)
 	if apierrors.IsConflict(err) && a.Verb != hold.Wait {
 		// The status must tell of what was done, also if gitmirror has written its own part in between.

@@ -333,7 +333,7 @@ func (s *stage) trigger() *v1alpha1.FluxTrigger {
 
 // seen returns what is read about the trigger alone.
 func (s *stage) seen() fluxSeen {
-	return fluxSeen{flux.Seen{Now: s.now, Trigger: s.trigger()}, s.flux, s.r.Client}
+	return fluxSeen{Seen: flux.Seen{Now: s.now, Trigger: s.trigger()}, flux: s.flux, client: s.r.Client}
 }
 
 func (s *stage) kustomization() *kustomizev1.Kustomization {

@@ -55,7 +55,7 @@ func (s Stranded) SetupWithManager(mgr ctrl.Manager) error {
 
 func (f *Flux) giveUp(r *Reconciler, t v1alpha1.Trigger, after time.Duration, why string) (seen, hold.Action) {
 	s := flux.Seen{Now: r.Now().UTC(), Trigger: t.(*v1alpha1.FluxTrigger), HandBackWithin: after}
-	return fluxSeen{s, f, r.Client}, flux.GiveUp(s, why)
+	return fluxSeen{Seen: s, flux: f, client: r.Client}, flux.GiveUp(s, why)
 }
 
 func (ArgoCD) giveUp(r *Reconciler, t v1alpha1.Trigger, after time.Duration, why string) (seen, hold.Action) {

@@ -29,6 +29,8 @@ spec:
 status:
   observedGeneration: 1
   announced: [{reason: AuthenticationFailed}]
+  skips: [{branch: main, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, reason: ForeignCommit, at: "2030-01-02T03:04:05Z",
+    triggers: [0123456789abcdef=c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff]}]
   clusterUID: c1
   localHold: true
   fluxLocalHold: true

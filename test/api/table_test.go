@@ -137,6 +137,12 @@ var providerRules = slices.Concat([]row{
 	{"GitProvider", "spec.commit.authors[].name", "pattern", "Ada Lovelace", "Ada <ada@example.org>", `should match '^[^<>\n\r\x00]*$'`},
 	{"GitProvider", "spec.commit.authors[].name", "maxLength", letters(128), letters(129), tooLong + "128"},
 	{"GitProvider", "spec.commit.authors[].email", "pattern", "{user}@b", "{username}@b", `should match '^([^<>{}\s\x00]|[{]user[}])+@([^<>{}\s\x00]|[{]user[}])+$'`},
+	{"GitProvider", "status.skips", "maxItems", same(200, aSkip), same(201, aSkip), "must have at most 200 items"},
+	{"GitProvider", "status.skips[].branch", "maxLength", letters(255), letters(256), tooLong + "255"},
+	{"GitProvider", "status.skips[].commit", "pattern", letters(40), "main", aHash},
+	{"GitProvider", "status.skips[].reason", "enum", "Publish", "Because", unknown},
+	{"GitProvider", "status.skips[].triggers", "maxItems", same(2000, aSkipper), same(2001, aSkipper), "must have at most 2000 items"},
+	{"GitProvider", "status.skips[].triggers[]", "pattern", aSkipper, "web", "should match"},
 	{"GitProvider", "spec.commit.authors[].email", "minLength", "a@b", "a@", "should be at least 3 chars long"},
 	{"GitProvider", "spec.commit.authors[].email", "maxLength", "a@" + letters(252), "a@" + letters(253), tooLong + "254"},
 },
@@ -145,6 +151,11 @@ var providerRules = slices.Concat([]row{
 	named("GitProvider", "spec.allowedBranches[]", 255),
 	named("GitProvider", "spec.commit.committer.name", 128),
 	named("GitProvider", "spec.commit.signingKey.secretRef.name", 253),
+)
+
+var (
+	aSkipper = letters(16) + "=" + letters(40)
+	aSkip    = map[string]any{"branch": "main", "commit": letters(40), "reason": "Publish", "at": "2030-01-02T03:04:05Z", "triggers": []any{aSkipper}}
 )
 
 const aChartURL = "url must be https://host/path, http://host/path or oci://host/path without password, query or fragment"

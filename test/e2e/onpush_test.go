@@ -9,6 +9,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -34,6 +35,47 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		Eventually(levelIn, healBound, 300*time.Millisecond).WithArguments(ctx, f.Children[2]).Should(Equal("trace"))
 		Expect(f.Revisions(ctx)).To(HaveKeyWithValue(f.Children[3], want[f.Children[3]]))
 		Expect(warnings(ctx, f.Name)).To(BeEmpty())
+	})
+
+	It("costs one write for all untouched apps, and a revert of two pushes ends as without Holdfast", Label("soak", "variant"), storyBound, func(ctx SpecContext) {
+		held, twin := newFleet(ctx, "skips", 4, 0), newFleet(ctx, "skips-twin", 4, 0)
+		holdQuickly(ctx, held, held.Children...)
+		levels := func(f *scene.Fleet) (all []string) {
+			for _, child := range f.Children {
+				all = append(all, levelIn(ctx, child))
+			}
+			return all
+		}
+		bothGet := func(level string, children []int, want ...string) {
+			GinkgoHelper()
+			for _, f := range []*scene.Fleet{held, twin} {
+				files := map[string]string{}
+				for _, i := range children {
+					maps.Copy(files, scene.Levels(level, f.Children[i]))
+				}
+				commit := push(ctx, f.Team, "Log "+level, files)
+				by(ctx, f.Team, "gitrepository", `{"metadata":{"annotations":{"reconcile.fluxcd.io/requestedAt":"`+commit+`"}}}`) // in place of its interval
+			}
+			fleetRests(ctx, held)
+			Expect(levels(held)).To(Equal(want))
+			Eventually(levels, time.Minute, 300*time.Millisecond).WithArguments(twin).Should(Equal(want))
+		}
+		ofTriggers, ofProvider := countWrites(ctx, held.Name, &v1alpha1.FluxTriggerList{}), countWrites(ctx, held.Name, &v1alpha1.GitProviderList{})
+
+		bothGet("debug", []int{0}, "debug", "info", "info", "info")
+		Consistently(ofTriggers, behindWithin, time.Second).Should(And(HaveLen(1), HaveKey(held.Children[0])))
+		Expect(ofProvider()).To(Equal(map[string]int{"repo": 1}))
+		Expect(holdfast(ctx, cluster.Admin, "status", "-n", held.Name).out).NotTo(ContainSubstring("a newer commit"))
+
+		bothGet("debug", []int{1}, "debug", "debug", "info", "info")
+		bothGet("info", []int{0, 1}, "info", "info", "info", "info")
+		Expect(ofTriggers()).To(HaveLen(2))
+
+		By("the list is lost")
+		kubectl(ctx, cluster.Admin, "-n", held.Name, "patch", "gitprovider/repo", "--subresource=status", "--type=merge", "-p", `{"status":{"skips":null}}`)
+		fleetRests(ctx, held)
+		awaitExactly(ctx, held.Team, "fluxtriggers", "{..behindSince}", "")
+		Expect(warnings(ctx, held.Name)).To(BeEmpty())
 	})
 
 	It("goes live while a bot pushes to the same folder faster than Flux fetches", Label("soak"), storyBound, func(ctx SpecContext) {

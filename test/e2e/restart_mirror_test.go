@@ -253,7 +253,7 @@ var _ = Describe("gitmirror that is stopped", Label("mirror", "alone"), func() {
 func caughtUp(ctx context.Context, t *scene.Team) {
 	GinkgoHelper()
 	Expect(t.Await(ctx, "the newest commit is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
-		f, err := t.Trigger(ctx)
+		f, err := t.JoinedTrigger(ctx)
 		if err != nil {
 			return false, "", err
 		}

@@ -70,7 +70,7 @@ func (t witnessed) state(ctx context.Context) string {
 // rests checks that the applier has dealt with the tip, and does not run.
 func (t witnessed) rests(ctx context.Context, g Gomega) {
 	tip := head(ctx, t.Team)
-	if trigger, err := t.AnyTrigger(ctx); err == nil {
+	if trigger, err := t.JoinedTrigger(ctx); err == nil {
 		st := trigger.Reported()
 		g.Expect(st.Request).To(HaveField("Commit", tip))
 		g.Expect(apply.Unanswered(*st) || st.Operation.InFlight()).To(BeFalse(), "the apply has not ended: "+scene.Say(trigger))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/histories/history"
+	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
 // patience is how long a user waits for one effect. After that the history goes on, and the checks judge the end.
@@ -116,6 +117,9 @@ func (t *team) triggerRests(ctx context.Context) (bool, error) {
 	}
 	trigger := t.trigger()
 	if err := t.Client.Get(ctx, t.home(), trigger); err != nil {
+		return false, err
+	}
+	if err := scene.JoinSkips(ctx, t.Client, trigger.GetNamespace(), trigger); err != nil {
 		return false, err
 	}
 	status := trigger.Reported()

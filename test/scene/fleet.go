@@ -107,7 +107,11 @@ func (f *Fleet) Unsettled(ctx context.Context, commit string) (string, error) {
 	if err := f.Client.List(ctx, &triggers, client.InNamespace(f.Name)); err != nil {
 		return "", err
 	}
-	for _, t := range triggers.Triggers() {
+	all := triggers.Triggers()
+	if err := JoinSkips(ctx, f.Client, f.Name, all...); err != nil {
+		return "", err
+	}
+	for _, t := range all {
 		if st := t.Reported(); !apply.Settled(*st, commit) || st.Due != "" || !status.IsTrue(st.Conditions, v1alpha1.ConditionReady) {
 			return t.GetName() + ": " + Say(t), nil
 		}

@@ -15,7 +15,7 @@ import (
 // AwaitNoRun waits until gitmirror has said that a commit needs no run, and the holder has agreed.
 func (t *Team) AwaitNoRun(ctx context.Context, commit string) error {
 	return t.Await(ctx, "commit "+commit+" needs no run", func(ctx context.Context) (bool, string, error) {
-		trigger, err := t.AnyTrigger(ctx)
+		trigger, err := t.JoinedTrigger(ctx)
 		if err != nil {
 			return false, "", err
 		}
@@ -35,7 +35,7 @@ func (t *Team) EnsureApplied(ctx context.Context, commit string) (*v1alpha1.Oper
 	var trigger v1alpha1.Trigger
 	err := t.Await(ctx, "commit "+commit+" is applied, or needs no run", func(ctx context.Context) (bool, string, error) {
 		var err error
-		if trigger, err = t.AnyTrigger(ctx); err != nil {
+		if trigger, err = t.JoinedTrigger(ctx); err != nil {
 			return false, "", err
 		}
 		return apply.Settled(*trigger.Reported(), commit), Say(trigger), nil

@@ -29,7 +29,7 @@ var longDeadline = deed{what: "the trigger gets a deadline of a day", do: func(w
 	return w.patch(trigger, "kubectl-edit", `{"spec":{"deadline":"24h"}}`)
 }}
 
-// deadlineSettled checks that each trigger has applied the newest commit, unless a user, a long deadline or that commit prevents it.
+// deadlineSettled checks that each trigger has applied the newest commit, unless it may skip that, or a user, a long deadline or that commit prevents it.
 func (p *promises) deadlineSettled() {
 	head := p.w.Repo.Head()
 	for _, m := range p.w.mirrors {
@@ -37,7 +37,7 @@ func (p *promises) deadlineSettled() {
 		if f == nil || !status.IsTrue(f.Status.Conditions, v1alpha1.ConditionHeld) || p.frozen() || head.Broken {
 			continue
 		}
-		if f.Spec.Deadline.Duration > peace || p.w.isPaused(f) {
+		if f.Spec.Deadline.Duration > peace || p.w.isPaused(f) || p.w.skipsTip(f) {
 			continue
 		}
 		applied := ""

@@ -32,6 +32,8 @@ type mirror struct {
 	again   time.Time // when it asks again for what did not come off; zero: it does not
 	retries int       // left for the request that failed last
 
+	skips []v1alpha1.Skip // the list that it has decided on
+
 	spare    []v1alpha1.ObjectReference // objects with edits that cannot be pushed
 	handOver []v1alpha1.HandedObject    // objects with edits that no run has dealt with
 }

@@ -30,7 +30,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, moved controller.Wakes) 
 	return ctrl.NewControllerManagedBy(mgr).Named("gittarget").
 		For(&v1alpha1.GitTarget{}).
 		WithOptions(ctrlcontroller.Options{MaxConcurrentReconciles: targetWorkers}).
-		Watches(&v1alpha1.GitProvider{}, controller.MapTo(c, listTargetsOfGitProvider)).
+		Watches(&v1alpha1.GitProvider{}, controller.MapTo(c, listTargetsOfGitProvider), builder.WithPredicates(moreThanSkipsChanged)).
 		Watches(&v1alpha1.KubeProvider{}, controller.MapTo(c, controller.ListTargetsOfKubeProvider)).
 		WatchesMetadata(controller.NamespaceMetadata(), controller.MapTo(c, listTargetsIn), builder.WithPredicates(predicate.LabelChangedPredicate{})).
 		Watches(&v1alpha1.WatchRule{}, controller.MapTo(c, listTargetOfRule)).
@@ -41,6 +41,17 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, moved controller.Wakes) 
 		WatchesRawSource(source.Channel(moved, &handler.EnqueueRequestForObject{})).
 		Complete(r)
 }
+
+// moreThanSkipsChanged passes each change of a GitProvider except one of status.skips, which comes with each push.
+var moreThanSkipsChanged = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+	was, is := e.ObjectOld.(*v1alpha1.GitProvider), e.ObjectNew.(*v1alpha1.GitProvider)
+	if equality.Semantic.DeepEqual(was.Status.Skips, is.Status.Skips) {
+		return true
+	}
+	rest := is.Status
+	rest.Skips = was.Status.Skips
+	return was.Generation != is.Generation || !equality.Semantic.DeepEqual(was.Status, rest)
+}}
 
 // sourceChanged passes a trigger whose applier now applies something else.
 var sourceChanged = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {

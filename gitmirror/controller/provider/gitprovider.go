@@ -50,6 +50,11 @@ func (r *GitReconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.R
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
 	defaultBranch, found := r.ask(ctx, &p)
+	// A push may have changed status.skips during the probe, and a conflict would need another probe.
+	if newest, _ := controller.Get(ctx, r, p.Namespace, p.Name, &v1alpha1.GitProvider{}); newest != nil && newest.UID == p.UID && newest.Generation == p.Generation {
+		p = *newest
+	}
+	p.Status.Skips = nil // they have a field manager of their own
 	next := conditions.Provider(&p, found, defaultBranch, r.Clock.Now().UTC())
 	ready := status.Get(next.Conditions, v1alpha1.ConditionReady)
 	switch token, err := NoticeToken(ctx, r.Client, r.Secrets, req.NamespacedName); { // polls go on, so it stays Ready

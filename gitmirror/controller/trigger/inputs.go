@@ -20,7 +20,8 @@ import (
 // observed is all that one reconcile knows of a trigger. Its methods make the inputs of the two cores.
 type observed struct {
 	now     time.Time
-	trigger v1alpha1.Trigger
+	trigger v1alpha1.Trigger // its status has the commit that it skips
+	skipKey string           // see binding.SkipKey
 	targets targets
 	branch  apply.Branch
 	parent  apply.Parent
@@ -34,6 +35,10 @@ type observed struct {
 // observe reads the GitTargets of a trigger, and brings the memory of the trigger up to date.
 func (r *Reconciler) observe(ctx context.Context, t v1alpha1.Trigger) (observed, error) {
 	now := r.Clock.Now().UTC() // an edit that comes while the targets are read must count as newer than the request
+	skipKey, err := r.joinSkips(ctx, t)
+	if err != nil {
+		return observed{}, err
+	}
 	targets, err := r.targets(ctx, t)
 	if err != nil {
 		return observed{}, err
@@ -62,7 +67,7 @@ func (r *Reconciler) observe(ctx context.Context, t v1alpha1.Trigger) (observed,
 		targets.repairSince = cmp.Or(targets.repairSince, targets.rewoundAt, branch.MovedAt)
 	}
 	holder := memory.Holder(*st, lease, now)
-	seen := observed{now: now, trigger: t, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}
+	seen := observed{now: now, trigger: t, skipKey: skipKey, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}
 	if st.Source.KeepsByClaims() {
 		seen.claimed = r.Mirror.Claimable(ctx, targets.boundNames)
 	}

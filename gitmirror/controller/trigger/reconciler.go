@@ -77,6 +77,8 @@ type Reconciler struct {
 	NewID func() string
 	// Requests counts the requests. NewRequestCounter makes it.
 	Requests *prometheus.CounterVec
+	// Skips gets the requests that only say that a commit leaves an app untouched.
+	Skips *SkipWriter
 	// Notices has the push webhooks to pass on. Nil: there are none.
 	Notices *Notices
 	// Chat gets the Events that need a person. Optional.
@@ -97,6 +99,7 @@ type remembered struct {
 	targets    []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
 	repairOwed bool                   // a Repair was pending at the start, and the tip is not applied yet
 	proof      run.Proof
+	awaited    awaitedSkip
 	apply.Memory
 
 	holderMissingSince int64 // when the absence began that has its Event, in Unix time
@@ -154,6 +157,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if !t.GetDeletionTimestamp().IsZero() && st.ClearanceRequest == nil {
 		return ctrl.Result{}, nil
 	}
+	stored := requestedOf(t)
 	seen, err := r.observe(ctx, t)
 	if err != nil {
 		return ctrl.Result{}, err
@@ -180,18 +184,25 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	// 5. Decide what that run does with each edit.
 	orders := plan.Orders(decision.Ask, clearance, liveObjects{ctx, r.Mirror, seen.targets.boundNames})
 
-	// 6. Write the status. This is the only write to the trigger.
+	// 6. Write the status. This is the only write to the trigger. A request that only skips a commit goes to the GitProvider.
+	skipList, err := r.skipList(ctx, seen, timing, orders.Request)
+	if err != nil {
+		return ctrl.Result{}, err
+	}
 	next := requested{
-		Request: st.Request, Clearance: orders.Clearance, Keep: orders.Keep, Obstacle: obstacle, IgnoredByAnnotation: seen.annotated,
+		Request: stored.Request, Clearance: orders.Clearance, Keep: orders.Keep, Obstacle: obstacle, IgnoredByAnnotation: seen.annotated,
 		RepairPending: seen.targets.repairPending, Conditions: conditions.Trigger(t, seen.holder, seen.now),
 	}
-	if orders.Request != nil || decision.TakeBack { // a request that is taken back leaves the field empty
+	if orders.Request != nil && skipList == nil || decision.TakeBack { // a request that is taken back leaves the field empty
 		next.Request = orders.Request
 	}
 	next.Prefetch, next.NoticedAt = r.prefetch(seen, timing, decision)
-	res, err := controller.Again(controller.WriteNotedStatus(ctx, r.Client, &r.written, v1alpha1.KindOf(t), t, requestedOf(t), next))
+	res, err := controller.Again(controller.WriteNotedStatus(ctx, r.Client, &r.written, v1alpha1.KindOf(t), t, stored, next))
 	if err != nil || !res.IsZero() {
 		return res, err
+	}
+	if skipList != nil {
+		r.listSkip(ctx, *skipList, seen, orders.Request)
 	}
 	seen.memory.Memory = seen.memory.Did(timing, decision)
 
@@ -206,7 +217,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.announceRun(ctx, t, plan, orders)
 	}
 	wait := decision.Wait
-	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable()} {
+	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable(), seen.memory.awaited.remaining(seen.now)} {
 		wait = apply.Sooner(wait, other)
 	}
 	return ctrl.Result{RequeueAfter: wait}, nil

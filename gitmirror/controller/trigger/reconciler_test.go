@@ -43,6 +43,7 @@ type fakeMirror struct {
 	unfetched *apply.Unfetched
 	unapplied bool // a pushed edit is not applied
 	onlyEdits bool // no push came since the applied commit
+	untouched bool // all commits have the same files
 }
 
 func (m *fakeMirror) Changed(c run.Comparison) ([]object.Identity, error) {
@@ -75,7 +76,7 @@ func (m *fakeMirror) Releases(context.Context, types.NamespacedName, []v1alpha1.
 	return nil
 }
 
-func (m *fakeMirror) Same(string, string) bool { return false }
+func (m *fakeMirror) Same(string, string) bool { return m.untouched }
 
 func (m *fakeMirror) KSOPSDigest(string, string) (string, error) { return "", nil }
 
@@ -134,7 +135,7 @@ func ask(t *testing.T, more ...client.Object) *asked {
 	provider := &v1alpha1.GitProvider{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "repo"}, Spec: v1alpha1.GitProviderSpec{URL: "https://git.example/shop.git"},
 		Status: v1alpha1.GitProviderStatus{AcceptedURL: "https://git.example/shop.git"}}
 	a.client = controllertest.WithIndexes(scheme).WithObjects(append(more, trigger, provider, controllertest.Target("web", "repo"))...).
-		WithStatusSubresource(trigger).WithInterceptorFuncs(interceptor.Funcs{
+		WithStatusSubresource(trigger, provider).WithInterceptorFuncs(interceptor.Funcs{
 		SubResourceApply: func(ctx context.Context, c client.Client, sub string, ac runtime.ApplyConfiguration, opts ...client.SubResourceApplyOption) error {
 			body, err := runtime.DefaultUnstructuredConverter.ToUnstructured(ac)
 			if err != nil {
@@ -152,7 +153,7 @@ func ask(t *testing.T, more ...client.Object) *asked {
 func (a *asked) restart() {
 	a.r = &Reconciler{
 		New:    func() v1alpha1.Trigger { return &v1alpha1.FluxTrigger{} },
-		Client: a.client, Mirror: a.mirror, Clock: a.clock, Requests: NewRequestCounter(),
+		Client: a.client, Mirror: a.mirror, Clock: a.clock, Requests: NewRequestCounter(), Skips: NewSkipWriter(a.client),
 		Lease: func(string) *apply.Lease { return a.lease },
 		NewID: func() string {
 			a.ids++

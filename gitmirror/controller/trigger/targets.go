@@ -32,6 +32,7 @@ type targets struct {
 
 	// These are of the bound GitTargets.
 	boundNames []types.NamespacedName
+	lastBound  *v1alpha1.GitTarget // nil if there is none; it must not be changed
 	edits      []ledger.Undeployed
 	shortStays []ledger.ShortStay
 	takeBacks  run.TakeBacks
@@ -108,6 +109,7 @@ func (of *targets) addBound(t v1alpha1.Trigger, target *v1alpha1.GitTarget, stat
 	state.Blind = state.Blind || state.SourceMismatch // it has yet to learn that the app has come to it, and to take over the edits
 	last := t.Reported().Operation
 	of.bound = append(of.bound, state)
+	of.lastBound = target
 	of.boundNames = append(of.boundNames, client.ObjectKeyFromObject(target))
 	of.edits = append(of.edits, state.Undeployed...)
 	of.shortStays = append(of.shortStays, state.ShortStays...)

@@ -84,12 +84,14 @@ func (f *fleet) settles(ctx context.Context) {
 	GinkgoHelper()
 	tip := f.pull(ctx)
 	const trigger = "fluxtrigger/team-a"
+	var held *v1alpha1.FluxTrigger
 	Eventually(ctx, func(g Gomega) {
-		held := &v1alpha1.FluxTrigger{}
+		held = &v1alpha1.FluxTrigger{}
 		g.Expect(admin().Get(ctx, client.ObjectKey{Namespace: cluster.FluxNamespace, Name: "team-a"}, held)).To(Succeed())
+		g.Expect(scene.JoinSkips(ctx, admin(), held.Namespace, held)).To(Succeed())
 		g.Expect(apply.Settled(*held.Reported(), tip)).To(BeTrue(), scene.Say(held))
 	}).WithTimeout(podBound).WithPolling(lookEvery).Should(Succeed())
-	if liveField(ctx, cluster.FluxNamespace, trigger, "{.status.request.noRun}") != "true" {
+	if !held.Status.Request.NoRun {
 		appliesCommit(ctx, "team-a", tip)
 	}
 	restsUnder(ctx, f.hold, "team-a")

@@ -226,7 +226,7 @@ spec:
             type: object
           status:
             description: GitProviderStatus is what gitmirror found when it connected
-              to the server.
+              to the server, and which commits the apps may skip.
             properties:
               acceptedURL:
                 description: |-
@@ -325,6 +325,61 @@ spec:
                   the conditions describe.
                 format: int64
                 type: integer
+              skips:
+                description: |-
+                  Skips are the newest commits that have left apps of this repository untouched. The triggers of those apps get no request for
+                  them, so their status.request names an older commit. A trigger that is missing here gets a request.
+                items:
+                  description: |-
+                    Skip says that a commit changes no file of some apps. It stands for a request to each of their triggers that needs no run, and
+                    for the answer Current.
+                  properties:
+                    at:
+                      description: At is when gitmirror has decided this, UTC.
+                      format: date-time
+                      type: string
+                    branch:
+                      description: Branch that has the commit.
+                      maxLength: 255
+                      type: string
+                    commit:
+                      description: Commit that the apps skip, as a full hash.
+                      pattern: ^([0-9a-f]{40}|[0-9a-f]{64})$
+                      type: string
+                    reason:
+                      description: Reason is the reason that a request for the commit
+                        would have.
+                      enum:
+                      - Manual
+                      - Repair
+                      - Refusal
+                      - ForeignCommit
+                      - Publish
+                      - CatchUp
+                      - SpecChanged
+                      - Dependency
+                      - Drift
+                      type: string
+                    triggers:
+                      description: |-
+                        Triggers has KEY=COMMIT for each trigger. KEY is a digest of its uid and the id of its status.request, so a newer request
+                        ends the skip. COMMIT is the applied commit, which has the same files.
+                      items:
+                        pattern: ^[0-9a-f]{16}=([0-9a-f]{40}|[0-9a-f]{64})$
+                        type: string
+                      maxItems: 2000
+                      type: array
+                      x-kubernetes-list-type: atomic
+                  required:
+                  - at
+                  - branch
+                  - commit
+                  - reason
+                  - triggers
+                  type: object
+                maxItems: 200
+                type: array
+                x-kubernetes-list-type: atomic
             type: object
         required:
         - spec
