@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/cluster"
@@ -16,6 +17,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/chat"
 	"github.com/holdfast-gitops/holdfast/internal/gate/observe"
 	"github.com/holdfast-gitops/holdfast/internal/remote"
+	"github.com/holdfast-gitops/holdfast/sidecar/alerts"
 	"github.com/holdfast-gitops/holdfast/sidecar/controller"
 	fieldclient "github.com/holdfast-gitops/holdfast/sidecar/fields/client"
 	"github.com/holdfast-gitops/holdfast/sidecar/fields/keep"
@@ -71,6 +73,16 @@ func newHolder(ctx context.Context, mgr ctrl.Manager, s settings, flags resolved
 	return h, err
 }
 
+// watchAlerts follows Flux's Alerts in the cluster of the appliers, once the manager starts.
+func (h *holder) watchAlerts(appliers cluster.Cluster) (*alerts.Watcher, error) {
+	c, err := dynamic.NewForConfigAndClient(appliers.GetConfig(), appliers.GetHTTPClient())
+	if err != nil {
+		return nil, fmt.Errorf("make a client for Alerts: %w", err)
+	}
+	watcher := alerts.NewWatcher(c)
+	return watcher, h.mgr.Add(watcher)
+}
+
 // drive starts the reconciler for the appliers of a cluster. uid is that cluster's, or "" if it has the triggers too.
 func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string) error {
 	liveHome, err := uncached(h.mgr)
@@ -96,6 +108,9 @@ func (h *holder) drive(ctx context.Context, appliers cluster.Cluster, uid string
 			if watcher, err = leader.Watch(ctx, appliers.GetCache(), leader.LeaseOf(h.namespace, h.selector), pod); err != nil {
 				return err
 			}
+		}
+		if driver.Alerts, err = h.watchAlerts(appliers); err != nil {
+			return err
 		}
 		driver.Applier, driver.Leader, driver.Changes = fluxapplier.New(appliers.GetClient()), watcher, watcher.Changes()
 		driver.Accounts, driver.DryRuns = surveyor, surveyor

@@ -18,10 +18,10 @@ type FluxTriggerSpec struct {
 	// +optional
 	Hold HoldType `json:"hold,omitempty"`
 
-	// OnPush says which pushes make Flux apply the Kustomization. With RunIfTouched (default), a push is skipped if it provably
+	// OnPush says which pushes make Flux apply the Kustomization. With RunIfTouched, a push is skipped if it provably
 	// changes no file that the Kustomization reads. Its status.lastAppliedRevision then still names the older commit. With Run, each
-	// push to the branch is applied, which suits a pipeline that waits for its revision.
-	// +kubebuilder:default=RunIfTouched
+	// push to the branch is applied, which suits a pipeline that waits for its revision. Without this field, Run counts while an
+	// Alert of Flux sets a commit status for the Kustomization, and RunIfTouched otherwise.
 	// +optional
 	OnPush OnPush `json:"onPush,omitempty"`
 

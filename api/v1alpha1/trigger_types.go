@@ -81,7 +81,7 @@ type ApplyRequest struct {
 
 	// SameAs is a commit at which the applied folder says the same, if that was applied last. An Application is then not
 	// synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others, nor
-	// for a push if spec.onPush is RunIfTouched. Absent if the folder has changed.
+	// for a push that spec.onPush lets it skip. Absent if the folder has changed.
 	// +optional
 	SameAs string `json:"sameAs,omitempty"`
 
@@ -522,6 +522,11 @@ type TriggerSource struct {
 	// for no keep.
 	// +optional
 	HandsOver bool `json:"handsOver,omitempty"`
+
+	// CommitStatusAlert is the namespace and name of an Alert that sets a commit status for the Kustomization. Each push then
+	// runs it, unless spec.onPush is RunIfTouched.
+	// +optional
+	CommitStatusAlert string `json:"commitStatusAlert,omitempty"`
 
 	// Replaces is true if the spec lets the applier replace objects: by force, or by the sync option Replace=true. Its writes are
 	// then not delayed for a fresh edit.

@@ -30,7 +30,7 @@ spec:
   #deadline: 2m
   # How many operations the status keeps. A short history makes pushes cheaper. Default: 5.
   #historyLimit: 5
-  # RunIfTouched skips the run for a push that changes no file of this Kustomization. Default: RunIfTouched.
+  # RunIfTouched skips the run for a push that changes no file of this Kustomization. That is the default, unless an Alert sets a commit status.
   #onPush: RunIfTouched
   # How long a commit may wait if there are always new edits. Default: 5m.
   #maxWait: 5m

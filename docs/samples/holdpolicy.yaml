@@ -16,7 +16,7 @@ spec:
   #mode: Hold
   # Local leaves the spec of each app as it is. Stored suspends it, or turns its automated sync off. Default: Local.
   #hold: Local
-  # Run applies a Kustomization for each push, also if none of its files has changed. Default: RunIfTouched.
+  # Run applies a Kustomization for each push, also if none of its files has changed. That is the default only where an Alert sets a commit status.
   #onPush: Run
   # Always applies a Kustomization at each interval, also if nothing has changed. Default: Enabled.
   #driftCorrection: Always

@@ -19,6 +19,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/applier"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
+	"github.com/holdfast-gitops/holdfast/sidecar/alerts"
 	fieldclient "github.com/holdfast-gitops/holdfast/sidecar/fields/client"
 	"github.com/holdfast-gitops/holdfast/sidecar/flux"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
@@ -27,7 +28,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/sidecar/round"
 )
 
-// Flux drives FluxTriggers, beside a kustomize-controller. All fields but Accounts, DryRuns, Readers, Proxy and Changes are required.
+// Flux drives FluxTriggers, beside a kustomize-controller. All fields but Accounts, DryRuns, Readers, Alerts, Proxy and Changes are required.
 type Flux struct {
 	// Applier suspends and resumes Kustomizations.
 	Applier applier.Applier
@@ -46,6 +47,9 @@ type Flux struct {
 
 	// Changes has an event when another kustomize-controller leads. Then every trigger is reconciled.
 	Changes <-chan event.GenericEvent
+
+	// Alerts knows which Kustomizations get a commit status. Nil: none does.
+	Alerts *alerts.Watcher
 
 	// Shard selects the Kustomizations that the controller of this pod reconciles.
 	Shard labels.Selector
@@ -248,6 +252,7 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 	if err := f.readSource(ctx, r, read, &s, live); err != nil {
 		return s, err
 	}
+	s.CommitStatusAlert = f.commitStatusAlert(trigger, s.Kustomization)
 	if s.GitRepository != nil {
 		s.InputVersions = f.inputs.versions(ctx, r, flux.Inputs(s.Kustomization), live && !trigger.Reported().Operation.InFlight())
 	}
@@ -276,6 +281,19 @@ func (f *Flux) see(ctx context.Context, r *Reconciler, key types.NamespacedName,
 		s.Others = append(s.Others, o)
 	}
 	return s, nil
+}
+
+// commitStatusAlert names an Alert that sets a commit status for k, which may be nil. Until the Alerts have been read, the one in the
+// trigger's status counts.
+func (f *Flux) commitStatusAlert(trigger *v1alpha1.FluxTrigger, k *kustomizev1.Kustomization) string {
+	if f.Alerts == nil || k == nil {
+		return ""
+	}
+	name, known := f.Alerts.AlertFor(k)
+	if !known && trigger.Status.Source != nil {
+		return trigger.Status.Source.CommitStatusAlert
+	}
+	return name
 }
 
 // appliersSince returns all Kustomizations, as they are at the deletion of k or later. The caller must not change them.

@@ -118,13 +118,17 @@ func in(c cluster.Cluster, kind client.Object, h handler.EventHandler) source.So
 	return source.Kind(c.GetCache(), kind, h)
 }
 
-// watch watches Kustomizations and GitRepositories, and reconciles every trigger if another kustomize-controller leads.
+// watch watches Kustomizations and GitRepositories, and reconciles every trigger if another kustomize-controller leads, or an Alert
+// changes.
 func (f *Flux) watch(ctx context.Context, r *Reconciler, mgr ctrl.Manager, appliers cluster.Cluster, b *builder.Builder) error {
 	each := handler.EnqueueRequestsFromMapFunc
 	b.WatchesRawSource(in(appliers, &kustomizev1.Kustomization{}, each(r.ofApplier))).
 		WatchesRawSource(in(appliers, &sourcev1.GitRepository{}, f.sourceChanged(r))).
 		WatchesRawSource(f.connect(&f.WakeTrigger)).
 		WatchesRawSource(source.Channel(f.Changes, each(r.all)))
+	if f.Alerts != nil {
+		b.WatchesRawSource(source.Channel(f.Alerts.Changes(), each(r.all)))
+	}
 	return errors.Join(addIndexes(ctx, appliers, fluxIndexes), f.setUpSources(r, mgr, appliers), f.watchUnheldSecrets(r, mgr),
 		mgr.Add(&abandonedHolds{r: r, flux: f, triggers: mgr.GetAPIReader()}), mgr.Add(postponedRuns{r: r, flux: f}))
 }

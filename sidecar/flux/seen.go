@@ -50,6 +50,9 @@ type Seen struct {
 	// Consumers says what else uses the source.
 	Consumers Consumers
 
+	// CommitStatusAlert names an Alert that sets a commit status for the Kustomization. It is empty if there is none.
+	CommitStatusAlert string
+
 	// InputVersions are the resourceVersions of the Kustomization's Inputs.
 	InputVersions []string
 

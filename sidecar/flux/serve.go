@@ -8,6 +8,7 @@ import (
 	"github.com/fluxcd/pkg/apis/meta"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/ownership"
 	"github.com/holdfast-gitops/holdfast/internal/status"
 	"github.com/holdfast-gitops/holdfast/sidecar/hold"
@@ -85,8 +86,8 @@ func (s State) freezesSourceItself(ask *hold.Ask, op v1alpha1.Operation) bool {
 	return pins && s.Seen.Turn.Serial
 }
 
-// nextAsk returns what needs a run. Flux alone runs for each push, and so does a held Kustomization unless its trigger
-// says RunIfTouched, or it applies a copy. A commit of others' live edits is no push.
+// nextAsk returns what needs a run. Flux alone runs for each push, and so does a held Kustomization if its trigger
+// asks for that, unless it applies a copy. A commit of others' live edits is no push.
 func (s State) nextAsk() (*hold.Ask, hold.Action) {
 	ask, act := s.NextAsk()
 	if ask == nil {
@@ -95,7 +96,7 @@ func (s State) nextAsk() (*hold.Ask, hold.Action) {
 	if s.runsWithoutFetch(ask) {
 		ask.Commit = status.CommitOf(s.Applier.Tip)
 	}
-	maySkip := ask.Reason != v1alpha1.ApplyForeignCommit || s.Seen.Trigger.Spec.OnPush == v1alpha1.OnPushRunIfTouched || s.runsOnlyForOwnFiles()
+	maySkip := ask.Reason != v1alpha1.ApplyForeignCommit || !binding.RunsAtEachPush(s.Seen.Trigger) || s.runsOnlyForOwnFiles()
 	if maySkip && s.Satisfies(ask, ask.SameAs) {
 		return nil, s.Answer(ask, v1alpha1.OutcomeCurrent, "the folder says the same as at "+ask.SameAs+", which is applied")
 	}

@@ -90,6 +90,7 @@ func (s *State) observe(k *kustomizev1.Kustomization) {
 		a.Source.Spares, a.SourceFailure = s.Seen.Controller.Marks, cmp.Or(sourceFailure(s.Seen.GitRepository), s.copyFailure())
 		a.Source.HandsOver = s.Seen.Controller.HandsOver
 		a.Source.Destination = s.Seen.AppliesTo()
+		a.Source.CommitStatusAlert = s.Seen.CommitStatusAlert
 		a.Source.OtherConsumers, a.Source.Prefetch = s.Seen.Consumers.Others, s.Seen.Consumers.AllHeld
 	}
 	a.InputsDigest, a.Needed, a.DriftAfter = inputsDigest(s.Seen.InputVersions, s.Seen.GitRepository), s.Seen.Turn.Needed, k.Spec.Interval.Duration

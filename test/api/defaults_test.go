@@ -47,7 +47,7 @@ func TestWhatIsLeftOutIsFilledIn(t *testing.T) {
 			`{gitTargetRef: {name: g}, rules: [{apiGroups: [""], resources: [pods]}]}`},
 		{"a FluxTrigger holds locally, has a deadline, corrects drift, and skips a push that does not touch it", "FluxTrigger", `{kustomizationRef: {namespace: ns, name: k}}`,
 			`{kubeProviderRef: {name: default}, kustomizationRef: {namespace: ns, name: k}, quietPeriod: 30s, maxWait: 5m, onDelete: Resume, selfManaged: Refuse,
-                pushDelay: 1s, deadline: 2m, driftCorrection: Enabled, historyLimit: 5, hold: Local, onPush: RunIfTouched}`},
+                pushDelay: 1s, deadline: 2m, driftCorrection: Enabled, historyLimit: 5, hold: Local}`},
 		{"an ArgoCDTrigger holds locally, has a deadline, and corrects drift", "ArgoCDTrigger", `{applicationRef: {namespace: ns, name: a}}`,
 			`{kubeProviderRef: {name: default}, applicationRef: {namespace: ns, name: a}, quietPeriod: 30s, maxWait: 5m, selfManaged: Refuse,
                 pushDelay: 1s, deadline: 2m, driftCorrection: Enabled, historyLimit: 5, hold: Local}`},
@@ -87,7 +87,7 @@ func TestAGoClientGetsTheSameDefaults(t *testing.T) {
 			`{gitProviderRef: {name: g}, kubeProviderRef: {name: default}, branch: main, path: ".", commit: {idleTimeout: 5s, maxDuration: 30s}, deletions: Mirror, onRefusal: Report}`},
 		"FluxTrigger": {&v1alpha1.FluxTrigger{ObjectMeta: in, Spec: v1alpha1.FluxTriggerSpec{KustomizationRef: v1alpha1.NamespacedReference{Namespace: "ns", Name: "k"}}},
 			`{kubeProviderRef: {name: default}, kustomizationRef: {namespace: ns, name: k}, quietPeriod: 30s, maxWait: 5m0s, onDelete: Resume, selfManaged: Refuse,
-                pushDelay: 1s, deadline: 2m0s, driftCorrection: Enabled, historyLimit: 5, hold: Local, onPush: RunIfTouched}`},
+                pushDelay: 1s, deadline: 2m0s, driftCorrection: Enabled, historyLimit: 5, hold: Local}`},
 	} {
 		t.Run(kind, func(t *testing.T) {
 			if err := admin.Create(t.Context(), row.object, client.DryRunAll); err != nil {

@@ -244,7 +244,7 @@ const triggerStatus = `status:
   obstacle: {reason: FetchFailed, message: the token has expired, reviewBranch: holdfast/a}
   request: {objects: &objects [{kind: ConfigMap, name: settings}], spare: *spare, keep: *spare, handOver: *handed, noRun: true, spareChanged: true, selfContained: true,
     id: r1, reason: Publish, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, revision: "main@sha1:c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff", requestedAt: "2030-01-02T03:04:05Z"}
-  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, paths: [apps], valueFiles: [prod/values.yaml], ignored: [{kind: Deployment}], otherConsumers: *objects, handsOver: true, hasChildren: true,
+  source: {gitRepository: {namespace: flux-system, name: app}, url: "https://git.example.org/app", branch: main, commitStatusAlert: flux-system/checks, paths: [apps], valueFiles: [prod/values.yaml], ignored: [{kind: Deployment}], otherConsumers: *objects, handsOver: true, hasChildren: true,
     claims: {respected: false, obstacle: the ignore rule is missing, scaled: [{kind: Deployment, name: web}]}}
   operation: &operation
     requestID: r1

@@ -47,7 +47,18 @@ func (w *World) installNotificationController(ctx context.Context) error {
 	if err := (binaries{NotificationController: built}).linkInto(w.path("bin")); err != nil {
 		return err
 	}
-	dirs, err := moduleDirs(ctx, program.Dir, notificationModule)
+	if err := w.InstallAlertKinds(ctx); err != nil {
+		return err
+	}
+	if err := w.bind(ctx, "", "cluster-admin", "ClusterRole", notificationUser); err != nil {
+		return err
+	}
+	return w.AddUser(notificationUser)
+}
+
+// InstallAlertKinds installs the kinds of notification-controller, and builds nothing.
+func (w *World) InstallAlertKinds(ctx context.Context) error {
+	dirs, err := moduleDirs(ctx, pins(w.root, "flux/notification"), notificationModule)
 	if err != nil {
 		return err
 	}
@@ -63,8 +74,5 @@ func (w *World) installNotificationController(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := w.bind(ctx, "", "cluster-admin", "ClusterRole", notificationUser); err != nil {
-		return err
-	}
-	return w.AddUser(notificationUser)
+	return nil
 }

@@ -127,8 +127,8 @@ HoldPolicy flux-system/adopt-one
 `))
 		Expect(said.out).To(HaveSuffix("Kustomization flux-system/adopt-one is held by the trigger flux-system/adopt-one\n"))
 		Expect(fieldOf(ctx, cluster.FluxNamespace, "holdpolicy/"+t.Name, "{.spec.apps[*]}: {.status.summary}")).To(Equal("adopt-one: 1 held"))
-		Expect(fieldOf(ctx, cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.spec.driftCorrection} {.spec.pushDelay} {.spec.onPush} {.spec.historyLimit}")).
-			To(Equal("Enabled 1s RunIfTouched 5"))
+		Expect(fieldOf(ctx, cluster.FluxNamespace, "fluxtrigger/"+t.Name, "{.spec.driftCorrection} {.spec.pushDelay} {.spec.onPush}{.spec.historyLimit}")).
+			To(Equal("Enabled 1s 5"))
 		kubectl(ctx, cluster.Deployer, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
 		editLevel(ctx, cluster.Alice, t.Name, "debug")
 		c, err := t.AwaitCommit(ctx, tip, cluster.Alice)

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"maps"
 	"path/filepath"
 	"strconv"
@@ -76,6 +77,36 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		fleetRests(ctx, held)
 		awaitExactly(ctx, held.Team, "fluxtriggers", "{..behindSince}", "")
 		Expect(warnings(ctx, held.Name)).To(BeEmpty())
+	})
+
+	It("runs an untouched app for which an Alert sets a commit status, unless its trigger says otherwise", Label("soak", "variant"), storyBound, func(ctx SpecContext) {
+		Expect(world.InstallAlertKinds(ctx)).To(Succeed())
+		f := newFleet(ctx, "checked", 3, 0)
+		holdQuickly(ctx, f, f.Children...)
+		checked, optedOut := f.Children[0], f.Children[1]
+		patched(ctx, f.Name, "fluxtrigger", optedOut, `{"spec":{"onPush":"RunIfTouched"}}`)
+		Expect(world.Apply(ctx, fmt.Sprintf(`---
+{apiVersion: notification.toolkit.fluxcd.io/v1beta3, kind: Provider, metadata: {name: checks, namespace: %[1]s}, spec: {type: github}}
+---
+{apiVersion: notification.toolkit.fluxcd.io/v1beta3, kind: Alert, metadata: {name: checks, namespace: %[1]s},
+  spec: {providerRef: {name: checks}, eventSources: [{kind: Kustomization, name: %[2]s}, {kind: Kustomization, name: %[3]s}]}}`, f.Name, checked, optedOut))).To(Succeed())
+		alertOf := func() string {
+			return fieldOf(ctx, f.Name, "fluxtrigger/"+checked, "{.status.source.commitStatusAlert}")
+		}
+		Eventually(alertOf, 90*time.Second, time.Second).Should(Equal(f.Name+"/checks"), "a holder looks for the kind once a minute")
+		want, err := f.Revisions(ctx)
+		Expect(err).NotTo(HaveOccurred())
+
+		want[checked] = "main@sha1:" + push(ctx, f.Team, "Explain", map[string]string{"README.md": "One.\n"})
+		fleetRests(ctx, f)
+		Expect(f.Revisions(ctx)).To(Equal(want))
+
+		By("the Alert is suspended")
+		patched(ctx, f.Name, "alerts.notification.toolkit.fluxcd.io", "checks", `{"spec":{"suspend":true}}`)
+		Eventually(alertOf, 30*time.Second, 300*time.Millisecond).Should(BeEmpty())
+		push(ctx, f.Team, "Explain more", map[string]string{"README.md": "Two.\n"})
+		fleetRests(ctx, f)
+		Expect(f.Revisions(ctx)).To(Equal(want))
 	})
 
 	It("goes live while a bot pushes to the same folder faster than Flux fetches", Label("soak"), storyBound, func(ctx SpecContext) {

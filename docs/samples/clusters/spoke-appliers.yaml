@@ -12,6 +12,10 @@ rules:
   - apiGroups: [source.toolkit.fluxcd.io]
     resources: [helmcharts]
     verbs: [list]
+  # Without this right, an app may skip a push for which an Alert would set a commit status.
+  - apiGroups: [notification.toolkit.fluxcd.io]
+    resources: [alerts, providers]
+    verbs: [list, watch]
   # The Lease says which kustomize-controller leads.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]

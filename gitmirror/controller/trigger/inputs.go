@@ -134,7 +134,7 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		PushDelay:         spec.PushDelay,
 		MaxWait:           spec.MaxWait.Duration,
 		ArgoCD:            !isFlux,
-		RunIfTouched:      isFlux && flux.Spec.OnPush == v1alpha1.OnPushRunIfTouched,
+		RunIfTouched:      isFlux && !binding.RunsAtEachPush(flux),
 		DeployAnyway:      status.ApplyCommand(v1alpha1.KindOf(t), t.GetNamespace(), t.GetName()),
 		Request:           st.Request,
 		HasPush:           st.Request != nil && o.targets.commits.HasPush(st.Request.Commit, branch.Tip),

@@ -4176,7 +4176,7 @@ spec:
                     description: |-
                       SameAs is a commit at which the applied folder says the same, if that was applied last. An Application is then not
                       synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others, nor
-                      for a push if spec.onPush is RunIfTouched. Absent if the folder has changed.
+                      for a push that spec.onPush lets it skip. Absent if the folder has changed.
                     type: string
                   selfContained:
                     description: |-
@@ -4269,6 +4269,11 @@ spec:
                     required:
                     - respected
                     type: object
+                  commitStatusAlert:
+                    description: |-
+                      CommitStatusAlert is the namespace and name of an Alert that sets a commit status for the Kustomization. Each push then
+                      runs it, unless spec.onPush is RunIfTouched.
+                    type: string
                   destination:
                     description: Destination is the address or name of the cluster
                       that the applier applies to. Absent if that is the applier's

@@ -210,11 +210,11 @@ spec:
                 - RunIfNeeded
                 type: string
               onPush:
-                default: RunIfTouched
                 description: |-
-                  OnPush says which pushes make Flux apply the Kustomization. With RunIfTouched (default), a push is skipped if it provably
+                  OnPush says which pushes make Flux apply the Kustomization. With RunIfTouched, a push is skipped if it provably
                   changes no file that the Kustomization reads. Its status.lastAppliedRevision then still names the older commit. With Run, each
-                  push to the branch is applied, which suits a pipeline that waits for its revision.
+                  push to the branch is applied, which suits a pipeline that waits for its revision. Without this field, Run counts while an
+                  Alert of Flux sets a commit status for the Kustomization, and RunIfTouched otherwise.
                 enum:
                 - Run
                 - RunIfTouched
@@ -4174,7 +4174,7 @@ spec:
                     description: |-
                       SameAs is a commit at which the applied folder says the same, if that was applied last. An Application is then not
                       synced again, because each sync runs its hooks. A Kustomization does not run for the live edits of others, nor
-                      for a push if spec.onPush is RunIfTouched. Absent if the folder has changed.
+                      for a push that spec.onPush lets it skip. Absent if the folder has changed.
                     type: string
                   selfContained:
                     description: |-
@@ -4267,6 +4267,11 @@ spec:
                     required:
                     - respected
                     type: object
+                  commitStatusAlert:
+                    description: |-
+                      CommitStatusAlert is the namespace and name of an Alert that sets a commit status for the Kustomization. Each push then
+                      runs it, unless spec.onPush is RunIfTouched.
+                    type: string
                   destination:
                     description: Destination is the address or name of the cluster
                       that the applier applies to. Absent if that is the applier's

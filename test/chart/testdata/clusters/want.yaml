@@ -1317,6 +1317,14 @@ rules:
     - patch
     - watch
   - apiGroups:
+    - notification.toolkit.fluxcd.io
+    resources:
+    - alerts
+    - providers
+    verbs:
+    - list
+    - watch
+  - apiGroups:
     - source.extensions.fluxcd.io
     resources:
     - artifactgenerators
