@@ -16,10 +16,6 @@ const passesWithin = 2500 * time.Millisecond
 // push to many Kustomizations, most runs wait, and their writes would slow the API server down when it is busiest.
 const queuedWithin = 10 * time.Second
 
-// behindWithin is how long behindSince may wait for another write. Until then, gitmirror usually asks for an apply, or
-// says that a commit does not touch the Kustomization.
-const behindWithin = 5 * time.Second
-
 // WithoutPassing returns an action of Decide without its status, if that only names a step that usually ends at once. The
 // effect stays. If the step lasts, a later pass writes the status.
 func WithoutPassing(seen Seen, act hold.Action) hold.Action {
@@ -71,8 +67,8 @@ func stepOf(seen Seen, act hold.Action) (began time.Time, within time.Duration) 
 		if s.Pending() != nil && act.Reason == v1alpha1.ReasonProgressing { // it waits for a fetch, a plan or a dependency
 			return seen.Turn.Since, passesWithin
 		}
-		if s.onlyFallsBehind(*act.Status) {
-			return seen.Now.Add(-seen.BehindFor), behindWithin
+		if s.OnlyFallsBehind(*act.Status) {
+			return seen.Now.Add(-seen.BehindFor), hold.BehindWithin
 		}
 		return began, 0
 	}
@@ -110,21 +106,12 @@ func (s State) settlesDrift(act hold.Action) bool {
 
 // NewlyBehind reports whether the source has a commit that is not applied, and the status does not say so.
 func NewlyBehind(seen Seen) bool {
-	return seen.Trigger != nil && seen.Trigger.Status.BehindSince == nil && Observe(seen).Behind(&seen.Trigger.Status)
+	return seen.Trigger != nil && Observe(seen).NewlyBehind()
 }
 
 // NewlyGone reports whether a Kustomization at rest was deleted, and the status does not say so.
 func NewlyGone(seen Seen) bool {
 	return seen.Trigger != nil && seen.Kustomization == nil && seen.Trigger.Status.AtRest != nil && !seen.Trigger.Status.Operation.InFlight()
-}
-
-// onlyFallsBehind reports whether next only adds behindSince and the deadline's clock. A gate needs behindSince at once, to keep an earlier policy.
-func (s State) onlyFallsBehind(next v1alpha1.TriggerStatus) bool {
-	if s.Gated() || next.BehindSince == nil {
-		return false
-	}
-	next.BehindSince, next.Deadline = nil, nil
-	return equality.Semantic.DeepEqual(hold.Own(s.Trigger.Status), hold.Own(next))
 }
 
 // differsOnlyInProgress reports whether two statuses are equal, apart from the operation, the conditions, behindSince, and a deadline
