@@ -91,6 +91,7 @@ type Seen struct {
 	PushDelay    *metav1.Duration // nil: QuietPeriod counts
 	ArgoCD       bool             // the applier is an Application
 	RunIfTouched bool             // the applier does not run for a push if the request has SameAs
+	MayBeListed  bool             // the GitProvider's list of skips can name the trigger
 	DeployAnyway string           // the command with which a user asks for an apply
 
 	Parent Parent // zero unless the trigger has spec.parentRef
@@ -108,6 +109,7 @@ type Seen struct {
 // Decision is what to do. The zero Decision waits for an event.
 type Decision struct {
 	Ask      *v1alpha1.ApplyRequest // write a request for this commit and reason; run.Plan.Orders adds its objects
+	Listed   bool                   // write Ask into the list of skips, and not into the trigger
 	TakeBack bool                   // remove the request that waits
 	Push     bool                   // push the edits in hand, then decide again
 	Wait     time.Duration          // decide again after this time; 0 means at the next event
@@ -310,6 +312,8 @@ func (s Seen) wasOutrun() bool {
 // together with the commits of the appliers that they concern. If it does not, they come later.
 func (s Seen) collectFor() time.Duration {
 	switch reason := s.reason(); {
+	case s.skipsByList():
+		return listDelay
 	case reason == v1alpha1.ApplyPublish:
 		return s.QuietPeriod + bystanderDelay
 	case reason != v1alpha1.ApplyForeignCommit:
@@ -386,7 +390,7 @@ func (s Seen) ask(reason v1alpha1.ApplyReason) Decision {
 	if noRun {
 		request.NoRun, request.EditedSince = true, s.LiveSince
 	}
-	return Decision{Ask: request}
+	return Decision{Ask: request, Listed: s.skipsByList()}
 }
 
 // asked reports whether the newest request is for the tip.

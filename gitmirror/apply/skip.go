@@ -1,15 +1,17 @@
 package apply
 
-import "github.com/holdfast-gitops/holdfast/api/v1alpha1"
+import "time"
 
-// OnlySkips reports whether a new request only says that the tip has the files of the applied commit. The list of skips in the
-// GitProvider can then stand for it. The request may be nil.
+// listDelay is how long after a commit the untouched apps are listed. The apps that it touches go first. After five seconds, the
+// holder would write of each untouched app that it is behind.
+const listDelay = 2 * time.Second
+
+// skipsByList reports whether the next request would only say that the tip has the files of the applied commit, and the list of skips
+// in the GitProvider can stand for it.
 //
 // An app whose edits are in the commits gets its own request, and so does an app for which a run is due. A push that reverts an edit
 // also leaves the same files, but it needs a run.
-func OnlySkips(s Seen, request *v1alpha1.ApplyRequest) bool {
-	if request == nil || !request.NoRun || s.Due != "" || s.Protection != nil {
-		return false
-	}
-	return s.SameAs != "" && request.EditedSince == s.SameAs
+func (s Seen) skipsByList() bool {
+	isUntouched := s.SameAs != "" && s.LiveSince == s.SameAs
+	return s.MayBeListed && isUntouched && s.Due == "" && s.Protection == nil && s.needsNoRun()
 }

@@ -2,29 +2,44 @@ package apply
 
 import (
 	"testing"
+	"time"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
 )
 
 func TestWhichRequestTheListOfSkipsStandsFor(t *testing.T) {
-	noRun := &v1alpha1.ApplyRequest{NoRun: true, EditedSince: "applied"}
+	start := time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)
+	isPush := func(s *Seen) { s.Branch.ForeignMoves = 1 }
 	for _, row := range []struct {
-		rule    string
-		seen    Seen
-		request *v1alpha1.ApplyRequest
-		want    bool
+		rule   string
+		change func(*Seen)
+		want   bool
 	}{
-		{"an untouched app is listed", Seen{SameAs: "applied"}, noRun, true},
-		{"nothing is listed without a new request", Seen{SameAs: "applied"}, nil, false},
-		{"a push that reverts an edit needs a run, although the files are equal", Seen{SameAs: "applied"}, &v1alpha1.ApplyRequest{EditedSince: "applied"}, false},
-		{"an app with a committed edit gets its own request", Seen{}, noRun, false},
-		{"an app with an edit in review gets its own request", Seen{SameAs: "applied", Protection: &run.Protection{}}, noRun, false},
-		{"an app whose last run has failed gets its own request", Seen{SameAs: "older"}, noRun, false},
-		{"an app that a dependent needs gets its own request", Seen{SameAs: "applied", Due: v1alpha1.ApplyDependency}, noRun, false},
+		{"an app is listed for a push to other files", isPush, true},
+		{"an app is listed for the commit of another app's edit", func(*Seen) {}, true},
+		{"an Application is listed too", func(s *Seen) { isPush(s); s.RunIfTouched, s.ArgoCD = false, true }, true},
+		{"an app that runs at each push is not listed", func(s *Seen) { isPush(s); s.RunIfTouched = false }, false},
+		{"an app that the list cannot name gets its own request", func(s *Seen) { s.MayBeListed = false }, false},
+		{"a push that reverts an edit needs a run, although the files are equal", func(s *Seen) { isPush(s); s.LiveSince = "" }, false},
+		{"an app with a committed edit gets its own request", func(s *Seen) { s.SameAs = "" }, false},
+		{"an app with an edit in review gets its own request", func(s *Seen) { s.Protection = &run.Protection{} }, false},
+		{"an app whose last run has failed gets its own request", func(s *Seen) { s.LiveSince = "failed" }, false},
+		{"an app that a dependent needs gets its own request", func(s *Seen) { s.Due = v1alpha1.ApplyDependency }, false},
+		{"an app for which a user waits gets its own request", func(s *Seen) { s.Hurry = true }, false},
 	} {
-		if got := OnlySkips(row.seen, row.request); got != row.want {
-			t.Errorf("%s: got %t", row.rule, got)
-		}
+		t.Run(row.rule, func(t *testing.T) {
+			s := Seen{
+				Now: start, Branch: Branch{Tip: "tip"}, Held: true, QuietPeriod: 30 * time.Second, MaxWait: 5 * time.Minute,
+				Request: &v1alpha1.ApplyRequest{ID: "r1", Commit: "applied"}, Handled: &v1alpha1.HandledRequest{ID: "r1", Outcome: v1alpha1.OutcomeSucceeded},
+				Memory: Memory{behindSince: start}, SameAs: "applied", LiveSince: "applied", RunIfTouched: true, MayBeListed: true,
+			}
+			row.change(&s)
+			wait := Decide(s).Wait
+			s.Now = s.Now.Add(wait)
+			if d := Decide(s); d.Ask == nil || d.Listed != row.want || row.want && wait != 2*time.Second {
+				t.Errorf("after %s, the decision is %+v", wait, d)
+			}
+		})
 	}
 }

@@ -72,6 +72,14 @@ var _ = Describe("With the settings of holdfast adopt, a push", Label("flux", "o
 		bothGet("info", []int{0, 1}, "info", "info", "info", "info")
 		Expect(ofTriggers()).To(HaveLen(2))
 
+		By("the commit of an edit gets the same saving")
+		before := head(ctx, held.Team)
+		editLevel(ctx, cluster.Alice, held.Children[0], "trace")
+		Expect(held.AwaitCommit(ctx, before, cluster.Alice)).Error().NotTo(HaveOccurred())
+		by(ctx, held.Team, "gitrepository", stamp) // in place of a webhook
+		fleetRests(ctx, held)
+		Consistently(ofTriggers, behindWithin, time.Second).Should(HaveLen(2))
+
 		By("the list is lost")
 		kubectl(ctx, cluster.Admin, "-n", held.Name, "patch", "gitprovider/repo", "--subresource=status", "--type=merge", "-p", `{"status":{"skips":null}}`)
 		fleetRests(ctx, held)

@@ -29,6 +29,8 @@ type observed struct {
 	memory  *remembered
 	claimed run.Claimable // nil unless Argo CD keeps the fields itself
 
+	mayBeListed bool
+
 	annotated []v1alpha1.IgnoredFields // for status.ignoredByAnnotation
 }
 
@@ -68,6 +70,9 @@ func (r *Reconciler) observe(ctx context.Context, t v1alpha1.Trigger) (observed,
 	}
 	holder := memory.Holder(*st, lease, now)
 	seen := observed{now: now, trigger: t, skipKey: skipKey, targets: targets, branch: branch, parent: parent, holder: holder, memory: memory}
+	if seen.mayBeListed, err = r.mayBeListed(ctx, seen); err != nil {
+		return observed{}, err
+	}
 	if st.Source.KeepsByClaims() {
 		seen.claimed = r.Mirror.Claimable(ctx, targets.boundNames)
 	}
@@ -135,6 +140,7 @@ func (o observed) timing(plan run.Plan, newID string) apply.Seen {
 		MaxWait:           spec.MaxWait.Duration,
 		ArgoCD:            !isFlux,
 		RunIfTouched:      isFlux && !binding.RunsAtEachPush(flux),
+		MayBeListed:       o.mayBeListed,
 		DeployAnyway:      status.ApplyCommand(v1alpha1.KindOf(t), t.GetNamespace(), t.GetName()),
 		Request:           st.Request,
 		HasPush:           st.Request != nil && o.targets.commits.HasPush(st.Request.Commit, branch.Tip),

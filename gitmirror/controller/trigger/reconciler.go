@@ -185,15 +185,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	orders := plan.Orders(decision.Ask, clearance, liveObjects{ctx, r.Mirror, seen.targets.boundNames})
 
 	// 6. Write the status. This is the only write to the trigger. A request that only skips a commit goes to the GitProvider.
-	skipList, err := r.skipList(ctx, seen, timing, orders.Request)
-	if err != nil {
-		return ctrl.Result{}, err
-	}
 	next := requested{
 		Request: stored.Request, Clearance: orders.Clearance, Keep: orders.Keep, Obstacle: obstacle, IgnoredByAnnotation: seen.annotated,
 		RepairPending: seen.targets.repairPending, Conditions: conditions.Trigger(t, seen.holder, seen.now),
 	}
-	if orders.Request != nil && skipList == nil || decision.TakeBack { // a request that is taken back leaves the field empty
+	if orders.Request != nil && !decision.Listed || decision.TakeBack { // a request that is taken back leaves the field empty
 		next.Request = orders.Request
 	}
 	next.Prefetch, next.NoticedAt = r.prefetch(seen, timing, decision)
@@ -201,8 +197,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil || !res.IsZero() {
 		return res, err
 	}
-	if skipList != nil {
-		r.listSkip(ctx, *skipList, seen, orders.Request)
+	if decision.Listed {
+		r.listSkip(ctx, seen, orders.Request)
 	}
 	seen.memory.Memory = seen.memory.Did(timing, decision)
 

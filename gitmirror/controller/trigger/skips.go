@@ -5,10 +5,8 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
-	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -60,22 +58,19 @@ func (r *Reconciler) joinSkips(ctx context.Context, t v1alpha1.Trigger) (key str
 	return key, nil
 }
 
-// skipList returns the GitProvider whose list of skips can stand for a new request, or nil if the trigger needs the request itself.
-// An app that is alone on its branch does, because the list would save nothing. The request may be nil.
-func (r *Reconciler) skipList(ctx context.Context, seen observed, timing apply.Seen, request *v1alpha1.ApplyRequest) (*types.NamespacedName, error) {
-	target := seen.targets.lastBound
-	if seen.skipKey == "" || seen.memory.awaited.lost || target == nil || !apply.OnlySkips(timing, request) {
-		return nil, nil
+// mayBeListed reports whether the list of skips can name a trigger. It does not name an app that is alone on its branch, because that
+// would save nothing.
+func (r *Reconciler) mayBeListed(ctx context.Context, seen observed) (bool, error) {
+	if seen.skipKey == "" || seen.memory.awaited.lost || seen.targets.lastBound == nil {
+		return false, nil
 	}
-	if shared, err := controller.SharesBranch(ctx, r, target); err != nil || !shared {
-		return nil, err
-	}
-	return &client.ObjectKey{Namespace: target.Namespace, Name: target.Spec.GitProviderRef.Name}, nil
+	return controller.SharesBranch(ctx, r, seen.targets.lastBound)
 }
 
-// listSkip has a request written into the list of a GitProvider.
-func (r *Reconciler) listSkip(ctx context.Context, provider types.NamespacedName, seen observed, request *v1alpha1.ApplyRequest) {
-	skip := binding.SkipOf(seen.skipKey, seen.targets.lastBound.Spec.Branch, request)
+// listSkip has a request written into the list of the trigger's GitProvider.
+func (r *Reconciler) listSkip(ctx context.Context, seen observed, request *v1alpha1.ApplyRequest) {
+	target := seen.targets.lastBound
+	skip := binding.SkipOf(seen.skipKey, target.Spec.Branch, request)
 	seen.memory.awaited = awaitedSkip{skip: skip, until: seen.now.Add(listedWithin)}
-	r.Skips.Add(ctx, provider, seen.skipKey, skip)
+	r.Skips.Add(ctx, types.NamespacedName{Namespace: target.Namespace, Name: target.Spec.GitProviderRef.Name}, seen.skipKey, skip)
 }

@@ -122,6 +122,7 @@ func TestAPushThatTouchesAListedTriggerIsAskedFor(t *testing.T) {
 	a.mirror.untouched, a.mirror.onlyEdits = false, false
 	a.pushed("c3")
 	a.writeSkips()
+	a.passAfter(time.Minute)
 	if request := a.trigger().Status.Request; request.Commit != "c3" || request.NoRun {
 		t.Errorf("the request is %+v", request)
 	}
