@@ -71,6 +71,26 @@ func TestADependencyThatHasFailedOrIsPaused(t *testing.T) {
 	}
 }
 
+func TestACorrectionOfDriftStartsSoThatFluxReportsAFailedDependency(t *testing.T) {
+	for _, row := range []struct {
+		name string
+		db   Kustomization
+		want string
+	}{
+		{"the dependency has failed", Kustomization{Failed: true, Outside: true}, "start shop"},
+		{"the dependency is paused, and has skipped a commit", Kustomization{Held: true, Ready: true, Paused: true}, ""},
+		{"the dependency is still running", Kustomization{Outside: true}, ""},
+	} {
+		t.Run(row.name, func(t *testing.T) {
+			s := newStage(t)
+			s.Kustomizations["db"] = row.db
+			s.Kustomizations["shop"] = Kustomization{Held: true, DependsOn: []Dependency{{Name: "db"}}}
+			s.Join("shop", Member{Phase: Waiting, Ask: "shop", Commit: "c1", Local: true, Drift: true}, s.Now)
+			s.step(row.want)
+		})
+	}
+}
+
 func TestADependencyWithAReadyExprThatHasSkippedThePush(t *testing.T) {
 	for _, row := range []struct {
 		name     string

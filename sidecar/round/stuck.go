@@ -1,5 +1,7 @@
 package round
 
+import "slices"
+
 // A member usually waits in line until its dependencies are ready. Under a local hold there are two exceptions, so that a dependency
 // that has failed or is paused has the effect that it has without Holdfast.
 
@@ -7,7 +9,7 @@ package round
 type Purpose int
 
 const (
-	// Other is each purpose that gets no exception, such as the correction of drift.
+	// Other is each other purpose, such as the correction of drift.
 	Other Purpose = iota
 	// Deploys applies a push or a changed spec.
 	Deploys
@@ -16,10 +18,20 @@ const (
 )
 
 // mustReportDependency reports whether a member starts although Flux will refuse its run. Flux then sets DependencyNotReady, so the
-// Kustomization does not look Ready while its push waits.
+// Kustomization does not look Ready while its push waits, or after an interval behind a dependency that has failed.
 func (g graph) mustReportDependency(name string) bool {
 	m, k := g.members[name], g.Kustomizations[name]
-	return m != nil && m.Purpose == Deploys && !k.AwaitsDependency && g.isStuck(name)
+	if m == nil || k.AwaitsDependency {
+		return false
+	}
+	meetsFailure := m.Local && m.Drift && slices.ContainsFunc(k.DependsOn, g.reportsFailure)
+	return (m.Purpose == Deploys || meetsFailure) && g.isStuck(name)
+}
+
+// reportsFailure is false for a dependency that is only paused behind skipped commits, because it would have applied those alone.
+func (g graph) reportsFailure(d Dependency) bool {
+	k := g.Kustomizations[d.Name]
+	return k.Failed || k.AwaitsDependency
 }
 
 // skipsDependencies reports whether a member runs without Flux's check of its dependencies. Example: infra has skipped some commits,

@@ -183,6 +183,8 @@ var _ = Describe("A held Kustomization that runs only if something has changed",
 		w.awaitSkip(ctx)
 		patchApp(ctx, dependency, "spec: {path: ./gone}")
 		w.endAlike(ctx, 2, appOfTeam, `{.status.conditions[?(@.type=="Ready")].reason}`, "DependencyNotReady")
+		patchApp(ctx, dependency, "spec: {path: ./apps}")
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, cluster.FluxNamespace, "kustomization/"+w.held.Name, readyOfApp).Should(Equal("True"))
 	})
 
 	It("meets a new mutating policy within eleven intervals, as a tenant", Label("soak", "variant"), storyBound, func(ctx SpecContext) {
