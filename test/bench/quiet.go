@@ -100,8 +100,8 @@ func (b *bench) quietApplications(ctx context.Context) error {
 
 // compareQuiet measures a fleet alone with the meter of its world. It then calls hold, and measures the held fleet.
 func (b *bench) compareQuiet(ctx context.Context, apps string, ofAlone *meter, hold func() error) error {
-	minutes := b.roundsOr(3)
-	say("a quiet fleet: %s alone, for %d minutes", apps, minutes+1)
+	minutes := b.roundsOr(10) // a held Kustomization runs at each tenth interval
+	say("a quiet fleet: %s alone, for %d minutes", apps, minutes+2)
 	alone, err := ofAlone.measureQuiet(ctx, minutes)
 	if err != nil {
 		return err
@@ -109,7 +109,7 @@ func (b *bench) compareQuiet(ctx context.Context, apps string, ofAlone *meter, h
 	if err := hold(); err != nil {
 		return err
 	}
-	say("a quiet fleet: %s held, for %d minutes", apps, minutes+1)
+	say("a quiet fleet: %s held, for %d minutes", apps, minutes+2)
 	held, err := b.meter.measureQuiet(ctx, minutes)
 	if err != nil {
 		return err
@@ -121,9 +121,9 @@ func (b *bench) compareQuiet(ctx context.Context, apps string, ofAlone *meter, h
 	return nil
 }
 
-// measureQuiet lets one interval pass, and returns the mean cost of the next ones. Idle use is subtracted.
+// measureQuiet lets two intervals pass, because one idle run follows each push. It returns the mean cost of the next ones. Idle use is subtracted.
 func (m *meter) measureQuiet(ctx context.Context, intervals int) (cost, error) {
-	if err := pause(ctx, quietInterval); err != nil {
+	if err := pause(ctx, 2*quietInterval); err != nil {
 		return cost{}, err
 	}
 	requestsBefore, errRequests := m.requests(ctx) // a scrape costs processor time, so it is outside
