@@ -129,7 +129,7 @@ Exit codes: 0 all are held or watched, or -l or --all has skipped some; 1 at lea
 	flags.BoolVarP(&f.yes, "yes", "y", false, "do not ask before several apps or a shared folder are held")
 	flags.StringVar(&f.changes, "existing-changes", "", "what to do with the live changes from before the hold: commit, discard or leave (default: ask on a terminal, else leave)")
 	flags.StringVar(&f.hold, "hold", "", "how to hold apps: local leaves their spec as it is, stored suspends them or turns automated sync off; it switches held ones without an apply (default: local for new holds, if the install has it)")
-	flags.StringVar(&f.onPush, "on-push", "", "which pushes apply a Kustomization: run for each, if a pipeline waits for its revision, or run-if-touched; it also changes held ones (default: run-if-touched for new holds)")
+	flags.StringVar(&f.onPush, "on-push", "", "which pushes apply a Kustomization: run for each, if a pipeline waits for its revision, or run-if-touched; it also changes held ones (default for new holds: run if an Alert sets a commit status, else run-if-touched)")
 	flags.BoolVar(&f.temporary, "temporary-edits", true, "commit no deletion and no stop, such as a scale to 0 or a suspension, so that runbooks work as before")
 	flags.StringVar(&f.stay, "refused-edits-stay", "", "how long an edit stays live if Git has no place for it, as a `duration`; 0 lets the next apply undo it (default 72h)")
 	flags.BoolVar(&f.Spec.Gate, "gate", false, "add a GitOpsSource, which lets a commit only create and update objects")
