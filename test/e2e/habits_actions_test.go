@@ -86,7 +86,7 @@ func (on appActions[T]) creatingDeniedPolicy(denial string) func(T) {
 		_, err := a.live().KubectlInput(a.ctx, cluster.Admin, a.expand(policy), "create", "-f", "-")
 		a.Expect(err).NotTo(HaveOccurred())
 		if a.held {
-			a.Eventually(a.events).Should(MatchRegexp("EditRefused: networking.k8s.io/NetworkPolicy .* gets no file.*" + denial))
+			a.Eventually(a.events).Should(MatchRegexp("EditRefused: an edit of networking.k8s.io/NetworkPolicy .* is not committed: .*" + denial + ".*without a file"))
 		}
 	})
 }
