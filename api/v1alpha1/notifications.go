@@ -25,7 +25,7 @@ const (
 )
 
 // ReasonOverrideNotCommitted means that a user has changed the parameters, the inline values, the images, the replicas or the chart's
-// version of a held Application that a parent or an ApplicationSet writes. The Event is on the Application. If no HoldPolicy
+// version of a held Application. The Event is on the Application. If no HoldPolicy
 // holds the Application, and for the images and the variables of a Kustomization, it is on the GitTarget. See docs/guides/staying.md.
 //
 // Event of gitmirror: Warning.

@@ -113,19 +113,21 @@ func heldAtRest(a *argoApp) {
 		Should(BeElementOf(string(v1alpha1.ReasonHeldLocally), string(v1alpha1.ReasonAutomatedSyncOff)))
 }
 
-// reportsOverrides sets an image in two held Applications. An ApplicationSet removes it at once, and a parent ignores a field that
-// its manifest lacks.
+// reportsOverrides sets an image in three held Applications. An ApplicationSet removes it at once, a parent ignores a field that
+// its manifest lacks, and the third has no writer.
 func reportsOverrides(p *play) {
 	files := map[string]string{habitFolder + "/kustomization.yaml": "resources: [settings.yaml]\n"}
 	ofSet := newArgoApp(p, "override-set", argoShape{owner: ownedBySet, files: files, noHook: true})
 	ofParent := newArgoApp(p, "override-child", argoShape{owner: ownedByParent, files: files, noHook: true})
-	for _, a := range []*argoApp{ofSet, ofParent} {
+	byHand := newArgoApp(p, "override-alone", argoShape{files: files, noHook: true})
+	for _, a := range []*argoApp{ofSet, ofParent, byHand} {
 		a.deployed().hold()
 		perform(a, heldAtRest, patching("spec: {source: {kustomize: {images: ['registry.example/web:2']}}}"))
 	}
 	const event = "Application OverrideNotCommitted: "
 	p.Eventually(ofSet.events).Should(ContainSubstring(event + "the live change of kustomize.images is undone already"))
 	p.Eventually(ofParent.events).Should(ContainSubstring(event + "Git does not get the live change of kustomize.images"))
+	p.Eventually(byHand.events).Should(ContainSubstring(event + "Git does not get the live change of kustomize.images"))
 	p.Expect(strings.Count(ofSet.events(), event)).To(Equal(1), "the write of the ApplicationSet is no override")
 }
 

@@ -35,9 +35,8 @@ const (
 	shownOverrides = 3
 )
 
-// Overrides reports each change that a user makes to the parameters of a held Application, if a parent or an ApplicationSet writes
-// that Application. Holdfast neither commits nor protects such a change. argocd-server passes no warning of a webhook on, but its page
-// shows the Events of the Application.
+// Overrides reports each change that a user makes to the parameters of a held Application. Holdfast neither commits nor protects
+// such a change. argocd-server passes no warning of a webhook on, but its page shows the Events of the Application.
 type Overrides struct {
 	client client.Client
 	chat   *Chat
@@ -84,7 +83,7 @@ func (o *Overrides) tell(ctx context.Context, applications client.Reader, old *a
 	}
 	parent := app.OfApplication(a, &app.Applications{}).Parent
 	trigger, err := o.triggerOf(ctx, a)
-	if trigger == nil || parent.Name == "" {
+	if trigger == nil {
 		return err
 	}
 	message := overrideMessage(fields, argocd.Overrides(old.Spec, a.Spec), parent)
@@ -126,10 +125,15 @@ func (o *Overrides) isNews(a *argocd.Application, fields []string) (news bool) {
 }
 
 // overrideMessage returns the text for an override of some fields. differing are those that do not have their old values again.
+// parent is empty if nothing writes the Application.
+//
 // gitmirror does not read the Application's manifest, so the text does not say what Git has.
 func overrideMessage(fields, differing []string, parent v1alpha1.ApplierReference) string {
 	named := func(fields []string) string { return secretlike.Mask(text.ListFirst(fields, shownOverrides)) }
 	live := slices.DeleteFunc(slices.Clone(fields), func(field string) bool { return !slices.Contains(differing, field) })
+	if parent.Name == "" {
+		return fmt.Sprintf("Git does not get the live change of %s. As long as the Application has it, it can hide pushes", named(fields))
+	}
 	if len(live) == 0 {
 		return fmt.Sprintf("the live change of %s is undone already, and Git did not get it. Make it in Git, because %s writes this Application", named(fields), parent)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/chat"
 )
 
-func TestEachOverrideOfAHeldChildHasAnEventAndTheChatHearsOnce(t *testing.T) {
+func TestEachOverrideOfAHeldApplicationHasAnEventAndTheChatHearsOnce(t *testing.T) {
 	const field, typed = "helm.parameters[password]", "typed-by-alice"
 	scheme := runtime.NewScheme()
 	if err := argocd.AddToScheme(scheme); err != nil {
@@ -28,7 +28,7 @@ func TestEachOverrideOfAHeldChildHasAnEventAndTheChatHearsOnce(t *testing.T) {
 	}{
 		{"it lasts", func(*argocd.Application) {}, "Git does not get the live change of " + field + ". Make it in Git too, or it can hide pushes or be undone by ApplicationSet argocd/all"},
 		{"the set has removed it", func(a *argocd.Application) { a.Spec.Source.Helm = nil }, "the live change of " + field + " is undone already"},
-		{"nothing else writes the Application", func(a *argocd.Application) { a.OwnerReferences = nil }, ""},
+		{"nothing else writes the Application", func(a *argocd.Application) { a.OwnerReferences = nil }, "Git does not get the live change of " + field + ". As long as"},
 		{"the Application is not held", func(a *argocd.Application) { a.Annotations = nil }, ""},
 	} {
 		old := &argocd.Application{Spec: argocd.Spec{Source: &argocd.Source{}}, ObjectMeta: metav1.ObjectMeta{
