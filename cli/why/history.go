@@ -118,11 +118,8 @@ func (f *Finding) noteTrouble() {
 // endsInLiveEdit reports whether the newest change of the object is a live edit: pushed to the branch, on its way, or refused.
 // Like holdfast undo, it skips each undo and the edit that it took back, and the pushes of other fields.
 func (f Finding) endsInLiveEdit() bool {
-	if f.State == editstate.Refused {
-		return !f.hasEditAfterRefusal()
-	}
 	if f.State != editstate.Mirrored {
-		return f.State == editstate.Waiting || f.State == editstate.InReview
+		return f.State == editstate.Waiting || f.State == editstate.InReview || f.State == editstate.Refused
 	}
 	var pushes []Change
 	for _, c := range f.History {
@@ -137,13 +134,6 @@ func (f Finding) endsInLiveEdit() bool {
 		}
 	}
 	return false
-}
-
-// hasEditAfterRefusal reports whether holdfast undo would take back a committed edit, and leave the older refused one.
-func (f Finding) hasEditAfterRefusal() bool {
-	return slices.ContainsFunc(f.Edits, func(e Edit) bool {
-		return e.At.After(f.Since.Time) && e.Undoes == "" && editstate.For(e.State).Stage != editstate.TakenBack
-	})
 }
 
 // mayOverlap reports false only if two changes are known to be about different fields.
@@ -163,6 +153,9 @@ func (q Question) undoCommand(m Mirror, f Finding) string {
 	canRestore := m.Trigger != nil && binding.HandsOver(m.Trigger)
 	if needsRestore && !canRestore {
 		return ""
+	}
+	if f.State == editstate.Refused {
+		return q.editsOf(t).UndoOf(o, *f.Since).Command
 	}
 	return q.editsOf(t).Undo(o).Command
 }

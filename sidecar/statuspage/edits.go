@@ -90,7 +90,7 @@ func newestFirst(a, b edit) int { return b.At.Compare(a.At.Time) }
 // only of the newest edit, and holdfast undo takes that one back.
 func (t Target) refused(r editstate.Refusal) (rows []edit) {
 	e := r.Entry
-	newest := edit{Author: e.Author, Verb: "edited", Object: e.Object, At: e.At, Words: r.Words, Offer: offerOf(t.edits.Undo(r.Object))}
+	newest := edit{Author: e.Author, Verb: "edited", Object: e.Object, At: e.At, Words: r.Words, Offer: offerOf(t.edits.UndoOf(r.Object, e.At))}
 	newest.Note = strings.TrimPrefix(string(e.Code)+": "+status.Redact(e.Reason), ": ")
 	if len(r.Stays) == 0 {
 		return []edit{newest}
@@ -98,7 +98,10 @@ func (t Target) refused(r editstate.Refusal) (rows []edit) {
 	for _, stay := range r.Stays {
 		row := edit{Author: stay.Author, Verb: "edited", Object: e.Object, Fields: keep.NamesOf(stay), Words: r.Words}
 		row.Note = "It stays live until " + moment(stay.Until) + "."
-		if stay.Author == e.Author {
+		isLater := func(other v1alpha1.StayingEdit) bool {
+			return other.Author == stay.Author && stay.Until.Before(&other.Until)
+		}
+		if stay.Author == e.Author && !slices.ContainsFunc(r.Stays, isLater) {
 			row.At, row.Note, row.Offer = newest.At, row.Note+" "+newest.Note, newest.Offer
 		}
 		rows = append(rows, row)
@@ -124,7 +127,7 @@ func (t Target) committed(e v1alpha1.CommittedEdit) edit {
 		Commit: e.Commit, At: e.At, Words: editstate.For(e.State), Review: e.Review,
 	}
 	if shown.Stage == editstate.Troubled {
-		shown.Note, shown.Offer = upper(shown.Meaning)+".", offerOf(t.edits.Undo(e.Object))
+		shown.Note, shown.Offer = upper(shown.Meaning)+".", offerOf(t.edits.UndoOf(e.Object, e.At))
 	}
 	if e.Undoes != "" {
 		shown.Verb = "undid an edit of"

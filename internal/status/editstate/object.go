@@ -172,7 +172,10 @@ func (s Seen) temporary(o v1alpha1.ObjectReference, changedAt *metav1.Time) (_ *
 	if e.EndedAt != nil {
 		c.State = WasReset
 	}
-	return &c, e.EndedAt != nil && e.At.Before(changedAt)
+	if isHistory = e.EndedAt != nil && e.At.Before(changedAt); isHistory {
+		c.Remedy = "none is needed, because the object has changed in Git since"
+	}
+	return &c, isHistory
 }
 
 func absence(trigger v1alpha1.Trigger) *Cause {

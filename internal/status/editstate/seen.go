@@ -2,11 +2,13 @@ package editstate
 
 import (
 	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 	"github.com/holdfast-gitops/holdfast/internal/holdback"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
 // Seen is a GitTarget as a reader has it. Its methods give the states and the next steps of the edits in its status.
@@ -27,6 +29,17 @@ func (s Seen) Undo(o v1alpha1.ObjectReference) Step {
 		return Step{}
 	}
 	return Step{"to take the object's newest edit back, run", s.Commands.Undo(o)}
+}
+
+// UndoOf is Undo for the edit of that time. It is empty if holdfast undo would take back a newer, committed edit in its place.
+func (s Seen) UndoOf(o v1alpha1.ObjectReference, at metav1.Time) Step {
+	for _, e := range s.Target.Status.Committed {
+		isInForce := e.Undoes == "" && For(Of(e)).Stage != TakenBack
+		if isInForce && e.At.After(at.Time) && render.SameObject(e.Object, o) {
+			return Step{}
+		}
+	}
+	return s.Undo(o)
 }
 
 // takesRequests reports whether holdfast undo and holdfast save can work for the GitTarget.
