@@ -407,6 +407,7 @@ type RefusedEdit struct {
 // +kubebuilder:printcolumn:name="Cluster",type=string,priority=1,JSONPath=`.spec.kubeProviderRef.name`
 // +kubebuilder:printcolumn:name="No-Commits",type=string,priority=1,JSONPath=`.status.protection.noCommits`
 // +kubebuilder:printcolumn:name="No-Stays",type=string,priority=1,JSONPath=`.status.protection.noStays`
+// +kubebuilder:printcolumn:name="Overrides",type=string,priority=1,JSONPath=`.status.protection.overrides`
 // +kubebuilder:printcolumn:name="Message",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
 // +kubebuilder:printcolumn:name="Age",type=date,JSONPath=`.metadata.creationTimestamp`
 type GitTarget struct {

@@ -138,6 +138,7 @@ func (c columns) outlineTarget() *v1alpha1.GitTarget {
 	st.Conditions = outlineCondition(v1alpha1.ConditionReady, c.text("Ready"), c.text("Reason"), c.text("Message"))
 	if _, isKnown := c.index["No-Stays"]; isKnown && len(st.Conditions) > 0 {
 		st.Protection = &v1alpha1.Protection{NoCommits: v1alpha1.Reason(c.text("No-Commits")), NoStays: c.text("No-Stays")}
+		_ = json.Unmarshal([]byte(c.text("Overrides")), &st.Protection.Overrides) // the API server prints a list as JSON, and none as nothing
 	}
 	st.WaitingCount, st.RefusedCount, st.TemporaryCount = c.count("Waiting"), c.count("Refused"), c.count("Temporary")
 	st.Uneditable = v1alpha1.Uneditable{Count: c.count("Uneditable"), Unchecked: c.count("Unchecked")}

@@ -185,7 +185,7 @@ func (r *Reconciler) repair(ctx context.Context, t v1alpha1.Trigger, target *v1a
 				case wasRun(t.Reported(), tip) && !u.ByHelm: // a user went back to an older commit
 					when = "with the next commit. To stay at the older one, set spec.suspend of this trigger"
 				case !apply.TakesCommits(*t.Reported()):
-					when = "when this trigger holds its app, and neither the trigger nor its source is suspended or in a sync window"
+					when = "when the app gets pushes again; holdfast status says what it waits for"
 				}
 				by := "an apply"
 				if u.ByHelm {

@@ -124,6 +124,7 @@ func TestTheProtectionOfAnApp(t *testing.T) {
 		{"a problem says why pushes fail", held, "{noCommits: PushFailed}", "", "False True []"},
 		{"Argo CD keeps no field", held, "{noStays: no rule}", "", "True False [a refused edit does not stay live: no rule]"},
 		{"a problem says why the app is not held", conditions("Held False NotReferenced"), "{noStays: not held}", "", "True False []"},
+		{"the app has an override", held, "{overrides: [spec.images]}", "", "True True [a push may have no effect, because a user has changed spec.images of the app in the cluster]"},
 		{"kinds are left out", held, "{}", `{"kinds":["Queue"]}`, "True True [edits of these kinds are not committed: Queue]"},
 	} {
 		seen := seenOf(t, row.trigger, "protection: "+row.protection, "")

@@ -2,6 +2,7 @@ package appstate
 
 import (
 	"slices"
+	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -46,6 +47,9 @@ func protectionOf(seen Seen, state State) (p Protection) {
 		p.Stays = worse(p.Stays, statusOf(reported.NoStays == ""))
 		if reported.NoCommits == v1alpha1.ReasonNoAuthors {
 			p.Gaps = append(p.Gaps, "edits get no commit, because the cluster names no authors; turn pull requests on, or set up authors")
+		}
+		if len(reported.Overrides) > 0 {
+			p.Gaps = append(p.Gaps, "a push may have no effect, because a user has changed "+strings.Join(reported.Overrides, ", ")+" of the app in the cluster")
 		}
 		if reported.NoStays != "" && state.IsHeld() {
 			p.Gaps = append(p.Gaps, "a refused edit does not stay live: "+reported.NoStays)
