@@ -29,8 +29,6 @@ spec:
 status:
   observedGeneration: 1
   announced: [{reason: AuthenticationFailed}]
-  skips: [{branch: main, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, reason: ForeignCommit, at: "2030-01-02T03:04:05Z",
-    triggers: [0123456789abcdef=c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff]}]
   clusterUID: c1
   localHold: true
   fluxLocalHold: true
@@ -49,6 +47,8 @@ spec:
   commit: {committer: {name: Holdfast, email: holdfast@example.org}, authors: [{user: a, name: A, email: a@b}], signingKey: {secretRef: {name: key}}}
 status:
   announced: [{reason: AuthenticationFailed}]
+  skips: [{branch: main, commit: c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff, reason: ForeignCommit, at: "2030-01-02T03:04:05Z",
+    triggers: [0123456789abcdef=c0ffeec0ffeec0ffeec0ffeec0ffeec0ffeec0ff]}]
   observedGeneration: 1
   conditions:
     - {type: Ready, status: "False", reason: Unreachable, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}
