@@ -84,6 +84,10 @@ spec:
       name: No-Stays
       priority: 1
       type: string
+    - jsonPath: .status.protection.overrides
+      name: Overrides
+      priority: 1
+      type: string
     - jsonPath: .status.conditions[?(@.type=="Ready")].message
       name: Message
       priority: 1
