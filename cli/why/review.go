@@ -16,6 +16,7 @@ import (
 // requestIn returns the open pull request with edits of the object, or nil. Both lists of the status are bounded, and only edits
 // has the objects that Helm makes.
 func (q Question) requestIn(t *v1alpha1.GitTarget, edits []Edit) *v1alpha1.PullRequest {
+	edits = withoutUndoneInReview(edits)
 	for _, request := range slices.Backward(t.Status.OpenPullRequests()) {
 		isListed := slices.ContainsFunc(request.Objects, func(o v1alpha1.ReviewedObject) bool { return render.SameObject(o.Object, q.Object) })
 		hasEdit := slices.ContainsFunc(edits, func(e Edit) bool { return e.State == v1alpha1.EditInReview && e.proposedIn(request) })
@@ -29,6 +30,17 @@ func (q Question) requestIn(t *v1alpha1.GitTarget, edits []Edit) *v1alpha1.PullR
 		}
 	}
 	return nil
+}
+
+// withoutUndoneInReview leaves out each edit that holdfast undo has taken back within its open request, and that undo. A merge
+// changes nothing for them.
+func withoutUndoneInReview(edits []Edit) []Edit {
+	cancels := func(undo, edit Edit) bool {
+		return undo.Undoes != "" && undo.Undoes == edit.Commit && undo.InReview() && edit.InReview() && undo.Review.Branch == edit.Review.Branch
+	}
+	return slices.DeleteFunc(slices.Clone(edits), func(e Edit) bool {
+		return slices.ContainsFunc(edits, func(other Edit) bool { return cancels(e, other) || cancels(other, e) })
+	})
 }
 
 // showClosed marks the reviews of a request in its grace period as closed. A status has them as open. The request may be nil.

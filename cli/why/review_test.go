@@ -25,6 +25,8 @@ func TestAnEditOfAPullRequest(t *testing.T) {
 		{"also if only the request names it", open(by("alice")), inReview, "", true},
 		{"or only the list of edits", edit("Open") + open(""), inReview, "", true},
 		{"also while the host opens the request", strings.Replace(edit("Open"), "url: u7", "branch: a", 1), inReview, "the review branch a", true},
+		{"not after its undo in that request", `committed: [{object: ` + web + `, commit: c2, undoes: c1, review: {state: Open}}, ` +
+			`{object: ` + web + `, commit: c1, state: Undone, review: {state: Open}}], ` + open(""), "Mirrored", "", false},
 		{"not if the request has only other objects", open("objects: [{object: {kind: Job, name: a}}]"), "Mirrored", "", false},
 		{"may be in a later request", open("") + "otherPullRequests: [{url: u8, " + by("alice") + "}], ", inReview, "pull request u8", true},
 		{"is found by its branch", edit("Open, branch: a") + open("branch: a") + "otherPullRequests: [{url: u8, branch: b}], ", inReview, "pull request u7", true},
