@@ -123,8 +123,8 @@ test-others:
 	@hack/stories.sh '!first && !soak' test-node
 
 # These histories are calm and stop no program, so no race decides them, and they run side by side. The seed has the stored hold.
-# The lines have the local hold: a rollback, a pause during a review, refused edits that outlast a release, and typed secrets.
-# The last two are for the words: an edit that is refused instead of reviewed, and a temporary edit.
+# The lines have the local hold: a rollback, a pause during a review, refused edits that outlast a release, typed secrets, and
+# a refused edit of inline values. The last two are for the words: an edit that is refused instead of reviewed, and a temporary edit.
 .PHONY: test-histories
 test-histories:
 	@echo '== fixed histories'
@@ -135,6 +135,7 @@ test-histories:
 	  'flux-local helm direct calm: fix-probe alice kubectl, fix-ready bob put, push-image, push-probe' \
 	  'argocd-local overlay direct calm: fix-probe carol ssa, push-image, fix-ready alice kubectl, undo alice' \
 	  'flux-local helm direct calm: type-env alice kubectl, add-env bob put, type-line carol ssa, push-image' \
+	  'argocd-local inline direct calm: set-refused bob ssa, scale alice kubectl' \
 	  'flux-local helm review calm: fix-probe alice kubectl, set-image bob put, merge' \
 	  'flux-local plain direct calm: scale-to-zero alice kubectl, set-refused bob ssa, push-note'
 

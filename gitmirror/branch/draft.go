@@ -118,5 +118,8 @@ func awaitsMove(w Write, now *store.Tree, plan writeback.Result) bool {
 		return err == nil && len(files) == 0
 	}
 	applied := w.Reading.History.LastApplied()
-	return applied != nil && !slices.ContainsFunc(files, func(f render.File) bool { return applied.Reads(f.Path) })
+	if applied == nil || !applied.ReadsFrom(w.Folder) { // an Application with inline values reads no file
+		return false
+	}
+	return !slices.ContainsFunc(files, func(f render.File) bool { return applied.Reads(f.Path) })
 }

@@ -54,6 +54,16 @@ func (s *Snapshot) Below(folder string) []File { return s.list(folder) }
 // Reads reports whether the applier reads a file, as a manifest or by a kustomization.
 func (s *Snapshot) Reads(file string) bool { return s.inputs[file] != nil }
 
+// ReadsFrom reports whether the applier reads any file of a folder.
+func (s *Snapshot) ReadsFrom(folder string) bool {
+	for file := range s.inputs {
+		if Within(folder, file) {
+			return true
+		}
+	}
+	return false
+}
+
 // SameFile reports whether both snapshots have read the same content of a file, or neither has read it.
 func (s *Snapshot) SameFile(other *Snapshot, file string) bool {
 	f := s.files[file]
