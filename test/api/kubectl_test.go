@@ -21,7 +21,7 @@ func TestKubectlPrintsWhatAPersonLooksFor(t *testing.T) {
 		{"WatchRule", "-n team-a", []string{"NAME TARGET READY REASON AGE", "printed fleet False GitTargetNotFound"}},
 		{"FluxTrigger", "-n team-a", []string{"NAME HELD OPERATION COMMIT BEHIND READY AGE", "printed Suspended Failed c0ffee <invalid> False"}},
 		{"FluxTrigger", "-n team-a -o wide", []string{"NAME HELD OPERATION COMMIT BEHIND READY REASON APPLIER HOLDING HOLDER APPLIED PLAN REPAIRPENDING NEXT PAUSE MESSAGE AGE", "printed Suspended Failed c0ffee <invalid> False ApplyFailed app True Blocked paused"}},
-		{"GitTarget", "-n team-a -o wide", []string{"NAME BRANCH PATH PUSHED READY REASON TRIGGER-KIND TRIGGER WAITING REFUSED TEMPORARY UNEDITABLE UNCHECKED NON-EDITOR DEBUGGING MODE CLUSTER NO-COMMITS NO-STAYS MESSAGE AGE", "printed main apps c0ffee Unknown Progressing FluxTrigger app 2 1 1 3 4 agent alice default PushFailed never"}},
+		{"GitTarget", "-n team-a -o wide", []string{"NAME BRANCH PATH PUSHED READY REASON TRIGGER-KIND TRIGGER WAITING REFUSED TEMPORARY UNEDITABLE UNCHECKED NON-EDITOR DEBUGGING MODE CLUSTER NO-COMMITS NO-STAYS OVERRIDES MESSAGE AGE", `printed main apps c0ffee Unknown Progressing FluxTrigger app 2 1 1 3 4 agent alice default PushFailed never ["spec.images"]`}},
 		{"ArgoCDTrigger", "-n team-a", []string{"NAME HELD SYNC COMMIT BEHIND READY AGE", "printed Suspended Failed c0ffee <invalid> False"}},
 	} {
 		t.Run(strings.TrimSpace(row.kind+" "+row.args), func(t *testing.T) {
