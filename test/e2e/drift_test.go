@@ -105,7 +105,8 @@ func appOfTeam(t *scene.Team) (namespace, name string) {
 }
 
 var _ = Describe("A held Kustomization that runs only if something has changed", Label("twin", "drift"), func() {
-	It("ends each kind of drift as its twin does", SpecTimeout(5*time.Minute), func(ctx SpecContext) {
+	// Serial: each bound ends before the tenth interval. Beside other stories, a single run can take longer than that.
+	It("ends each kind of drift as its twin does", Serial, SpecTimeout(5*time.Minute), func(ctx SpecContext) {
 		dependency := team(ctx, scene.Options{Name: "drift-base", NoHold: true})
 		playing, stopPods := context.WithCancel(ctx)
 		defer stopPods()
