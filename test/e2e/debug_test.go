@@ -64,7 +64,7 @@ var _ = Describe("holdfast debug", Label("debug"), func() {
 		))
 		Expect(s.field(ctx, debuggedState+"{..privileged}")).To(Equal("1 registry.example/web:2.0 GREETING REGION"))
 		Expect(fieldOf(ctx, t.Name, "configmap/settings", "{.data.level}")).To(Equal("warn"))
-		awaitEventLine(ctx, t, "DebuggingEnded: .*no file.*/shell")
+		awaitEventLine(ctx, t, "DebuggingEnded: .*new objects stay until you delete them: .*/shell")
 		Expect(holdfast(ctx, cluster.Bob, "status", "-n", t.Name).out).NotTo(ContainSubstring("is debugging"))
 
 		By("later edits are committed again, but give the new object no file")
