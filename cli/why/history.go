@@ -62,7 +62,8 @@ func lostEdit(history []Change) *Change {
 			continue
 		}
 		newer := slices.DeleteFunc(slices.Clone(history[:i]), func(c Change) bool {
-			return lostCodes[c.State] != "" || c.Source == FromPush && !c.mayOverlap(lost)
+			pushesOtherFields := c.Source == FromPush && !c.mayOverlap(lost)
+			return lostCodes[c.State] != "" || pushesOtherFields
 		})
 		if !changedSinceLoss(lost, newer) {
 			return &history[i]

@@ -144,7 +144,8 @@ func overrideMessage(fields, differing []string, parent v1alpha1.ApplierReferenc
 // HoldPolicy to Overrides, whose watch also sees a change that is undone at once.
 func (news *News) AddOverrides(t *v1alpha1.GitTarget, next v1alpha1.GitTargetStatus) {
 	ref, known := t.Spec.ApplyTriggerRef, cmp.Or(t.Status.Protection, &v1alpha1.Protection{}).Overrides
-	if next.Protection == nil || ref == nil || ref.Kind == v1alpha1.KindOf(&v1alpha1.ArgoCDTrigger{}) && t.Labels[v1alpha1.PolicyLabel] != "" {
+	isApplicationOfPolicy := ref != nil && ref.Kind == v1alpha1.KindOf(&v1alpha1.ArgoCDTrigger{}) && t.Labels[v1alpha1.PolicyLabel] != ""
+	if next.Protection == nil || ref == nil || isApplicationOfPolicy {
 		return
 	}
 	if fields := slices.DeleteFunc(slices.Clone(next.Protection.Overrides), func(f string) bool { return slices.Contains(known, f) }); len(fields) > 0 {

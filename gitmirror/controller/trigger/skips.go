@@ -28,7 +28,8 @@ func (a awaitedSkip) remaining(now time.Time) time.Duration { return max(a.until
 // It returns the trigger's SkipKey.
 func (r *Reconciler) joinSkips(ctx context.Context, t v1alpha1.Trigger) (key string, _ error) {
 	awaited := &r.recall(t).awaited
-	if key = binding.SkipKey(t); key == "" {
+	key = binding.SkipKey(t)
+	if key == "" {
 		*awaited = awaitedSkip{}
 		return "", nil
 	}

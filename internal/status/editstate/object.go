@@ -172,7 +172,8 @@ func (s Seen) temporary(o v1alpha1.ObjectReference, changedAt *metav1.Time) (_ *
 	if e.EndedAt != nil {
 		c.State = WasReset
 	}
-	if isHistory = e.EndedAt != nil && e.At.Before(changedAt); isHistory {
+	isHistory = e.EndedAt != nil && e.At.Before(changedAt)
+	if isHistory {
 		c.Remedy = "none is needed, because the object has changed in Git since"
 	}
 	return &c, isHistory

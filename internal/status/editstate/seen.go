@@ -31,7 +31,8 @@ func (s Seen) Undo(o v1alpha1.ObjectReference) Step {
 	return Step{"to take the object's newest edit back, run", s.Commands.Undo(o)}
 }
 
-// UndoOf is Undo for the edit of that time. It is empty if holdfast undo would take back a newer, committed edit in its place.
+// UndoOf returns the step that takes back the edit that an object got at that time. It is empty if holdfast undo would take back a
+// newer, committed edit in its place.
 func (s Seen) UndoOf(o v1alpha1.ObjectReference, at metav1.Time) Step {
 	for _, e := range s.Target.Status.Committed {
 		isInForce := e.Undoes == "" && For(Of(e)).Stage != TakenBack
