@@ -34,7 +34,8 @@ func teamWithSpec(ctx context.Context, o scene.Options, patch string) *scene.Tea
 	GinkgoHelper()
 	o.NoHold = true
 	t := team(ctx, o)
-	by(ctx, t, "kustomization", patch)
+	// The patch is a part of the Kustomization's manifest, so it has a field manager that is no person's tool.
+	kubectl(ctx, cluster.Bob, "-n", cluster.FluxNamespace, "patch", "kustomization", t.Name, "--field-manager=pipeline", "--type=merge", "-p", patch)
 	Expect(t.Furnish(ctx)).To(Succeed())
 	Expect(t.EnsureApplied(ctx, head(ctx, t))).NotTo(BeNil())
 	return t
