@@ -15,6 +15,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/app"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/object/managed"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 	"github.com/holdfast-gitops/holdfast/internal/text"
 )
@@ -74,8 +75,20 @@ func (a *Adoption) extendTrigger(t v1alpha1.Trigger) {
 func setOnTrigger(t v1alpha1.Trigger, spec v1alpha1.HoldPolicySpec) {
 	t.Common().DriftCorrection = cmp.Or(spec.DriftCorrection, t.Common().DriftCorrection)
 	if ofFlux, ok := t.(*v1alpha1.FluxTrigger); ok {
-		ofFlux.Spec.OnPush = cmp.Or(spec.OnPush, ofFlux.Spec.OnPush)
+		ofFlux.Spec.OnPush = cmp.Or(spec.OnPush, chosenOnPush(ofFlux))
 	}
+}
+
+// chosenOnPush returns spec.onPush of a trigger, unless it is a RunIfTouched that only Holdfast has written. Stored triggers have
+// that as a default. Without it, a trigger skips the same pushes, but runs if a required check waits for its commit status.
+func chosenOnPush(t *v1alpha1.FluxTrigger) v1alpha1.OnPush {
+	owners := managed.Owners(t, "spec", "onPush")
+	isOther := func(e metav1.ManagedFieldsEntry) bool { return e.Manager != Manager && e.Manager != PolicyManager }
+	isOwn := len(owners) > 0 && !slices.ContainsFunc(owners, isOther)
+	if isOwn && t.Spec.OnPush == v1alpha1.OnPushRunIfTouched {
+		return ""
+	}
+	return t.Spec.OnPush
 }
 
 // setOnTarget gives a new or an existing GitTarget the settings of a spec. last is what a policy has set before, and only that is

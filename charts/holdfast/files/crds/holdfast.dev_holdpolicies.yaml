@@ -311,8 +311,8 @@ spec:
               onPush:
                 description: |-
                   OnPush sets spec.onPush of the triggers of Kustomizations. With Run, each push is applied, which suits a pipeline that waits for its
-                  revision. With RunIfTouched, a push is skipped if it changes no file of the Kustomization. Without this field, a new trigger
-                  follows Flux's Alerts, as spec.onPush of a FluxTrigger says, and an existing one keeps its value.
+                  revision. With RunIfTouched, a push is skipped if it changes no file of the Kustomization. Without this field, a trigger
+                  follows Flux's Alerts, as spec.onPush of a FluxTrigger says, unless it has Run or a user has set its value.
                 enum:
                 - Run
                 - RunIfTouched
