@@ -76,7 +76,7 @@ func (b *bench) singleEdit(ctx context.Context) error {
 	for i, folder := range []struct {
 		size int
 		goal float64
-	}{{smallFolder, 0}, {b.objects, 1.3}} {
+	}{{smallFolder, 0}, {b.objects, 1}} {
 		f, err := b.mirroredFolder(ctx, fmt.Sprint("bench-single-", i), us, folder.size)
 		if err != nil {
 			return err

@@ -18,8 +18,8 @@
 //
 // # The baseline
 //
-// In the parts notice, touched, shared, scale and quiet, the side "alone" runs in a second world. That has the same Kubernetes and Flux, and
-// of Holdfast only its kinds: no proxy, audit, webhook or admission policy. One world idles while the other has its turn.
+// In the parts notice, touched, shared, scale, quiet, day and busy, the side "alone" runs in a second world. That has the same Kubernetes and Flux, and
+// of Holdfast only its kinds: no proxy, audit, webhook or admission policy. One world idles while the other has a turn.
 //
 // # The two holds
 //
@@ -70,12 +70,19 @@
 // The part policy has a HoldPolicy hold a tenth of -held Kustomizations that have applied, and then all of them. It compares the CPU time
 // of the whole adoption, and of one further pass, which an annotation causes. It then counts the passes and requests of an idle minute.
 //
-// # A quiet fleet
+// # A fleet over time
 //
-// The parts quiet and quietapps have as many Kustomizations or Applications as -folders says, with one ConfigMap each. Nobody pushes
-// or edits. Flux corrects drift each minute, and Argo CD refreshes each minute, with self-heal. Two fleets cannot take turns here,
-// because both would keep running. So the fleet alone is measured for -rounds minutes, and then the held one. What the world used before the
-// fleet existed is subtracted, so the idle use of the holder and gitmirror counts for the held side.
+// The parts quiet, day and busy have as many Kustomizations as -folders says, with the interval of -interval. Both worlds run at the same
+// time, from two minutes after the set-up. What a world used before Holdfast and the fleet existed is subtracted from its CPU time, so the
+// idle use of the holder and gitmirror counts for the held side. Nothing is subtracted from the requests.
+//
+//   - quiet: each app has one ConfigMap. Nobody pushes or edits for ten intervals, in which a held app runs once.
+//   - day: each app has ten ConfigMaps. Four of twenty intervals, one after the other, are working hours. Each of these has three pushes
+//     to single apps and an edit, and the last one also has a push to all objects of all apps.
+//   - busy: each app has ten ConfigMaps, and each of four intervals has a push to a single app.
+//
+// The part quietapps has Applications with one ConfigMap each, which Argo CD refreshes at that interval, with self-heal. There is only one
+// Argo CD, so they are measured alone for three intervals, and then held.
 //
 // # Steady work
 //

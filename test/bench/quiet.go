@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
-	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -18,54 +18,8 @@ import (
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
-const (
-	quietInterval = time.Minute // of each app in a quiet fleet
-	quietGoal     = 1.5         // the CPU time of a held fleet, against the same fleet alone
-)
-
-// quietKustomizations compares what Kustomizations cost while nothing changes.
-func (b *bench) quietKustomizations(ctx context.Context) error {
-	if _, err := b.siteOfFluxAlone(ctx); err != nil {
-		return err
-	}
-	if err := b.calibrateBoth(ctx, briefly); err != nil {
-		return err
-	}
-	alone, err := b.newFleetAlone(ctx, "quiet", b.siblings)
-	if err != nil {
-		return err
-	}
-	if err := alone.useQuietInterval(ctx); err != nil {
-		return err
-	}
-	return b.compareQuiet(ctx, fmt.Sprint(b.siblings, " Kustomizations"), alone.meter, func() error {
-		if err := b.cleanUp(ctx); err != nil {
-			return err
-		}
-		receiver, err := b.startHoldfast(ctx)
-		if err != nil {
-			return err
-		}
-		held, err := b.newFleet(ctx, "quiet-held", b.siblings, receiver)
-		if err != nil {
-			return err
-		}
-		if err := held.useQuietInterval(ctx); err != nil {
-			return err
-		}
-		if _, err := held.adopt(ctx); err != nil {
-			return err
-		}
-		return held.fillHistories(ctx)
-	})
-}
-
-func (f *fleet) useQuietInterval(ctx context.Context) error {
-	return f.each(func(child string) error {
-		k := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: f.Name, Name: child}}
-		return mergePatch(ctx, f.admin, k, fmt.Sprintf(`{"spec":{"interval":%q}}`, quietInterval))
-	})
-}
+// settlesIn is how long a fleet gets for the work that its set-up has caused. A push is followed by one idle run, at the next interval.
+const settlesIn = 2 * time.Minute
 
 // quietApplications compares what Applications cost while nothing changes.
 //
@@ -74,7 +28,7 @@ func (b *bench) quietApplications(ctx context.Context) error {
 	if err := b.world.StartArgoCD(ctx); err != nil {
 		return err
 	}
-	resync := fmt.Sprintf("--app-resync=%.0f", quietInterval.Seconds())
+	resync := fmt.Sprintf("--app-resync=%.0f", b.interval.Seconds())
 	if err := b.world.RestartWith(ctx, cluster.ApplicationController, resync, "--app-resync-jitter=0"); err != nil {
 		return err
 	}
@@ -86,50 +40,48 @@ func (b *bench) quietApplications(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return b.compareQuiet(ctx, fmt.Sprint(b.siblings, " Applications"), b.meter, func() error {
-		if err := b.startArgoCD(ctx); err != nil {
-			return err
-		}
-		if _, err := b.startGitmirror(ctx); err != nil {
-			return err
-		}
-		b.afterPart(f.removeApplications)
-		return f.holdApplications(ctx)
-	})
-}
-
-// compareQuiet measures a fleet alone with the meter of its world. It then calls hold, and measures the held fleet.
-func (b *bench) compareQuiet(ctx context.Context, apps string, ofAlone *meter, hold func() error) error {
-	minutes := b.roundsOr(10) // a held Kustomization runs at each tenth interval
-	say("a quiet fleet: %s alone, for %d minutes", apps, minutes+2)
-	alone, err := ofAlone.measureQuiet(ctx, minutes)
+	intervals := b.roundsOr(3)
+	wait := func() error { return pause(ctx, time.Duration(intervals)*b.interval) }
+	alone, err := b.meter.measureSpan(ctx, wait)
 	if err != nil {
 		return err
 	}
-	if err := hold(); err != nil {
+	if err := b.startArgoCD(ctx); err != nil {
 		return err
 	}
-	say("a quiet fleet: %s held, for %d minutes", apps, minutes+2)
-	held, err := b.meter.measureQuiet(ctx, minutes)
+	if _, err := b.startGitmirror(ctx); err != nil {
+		return err
+	}
+	b.afterPart(f.removeApplications)
+	if err := f.holdApplications(ctx); err != nil {
+		return err
+	}
+	held, err := b.meter.measureSpan(ctx, wait)
 	if err != nil {
 		return err
 	}
-	line := compare("a quiet fleet of "+apps+", CPU time in a minute",
-		named{"held", stats.Sample{held.total()}}, named{"alone", stats.Sample{alone.total()}}, quietGoal)
-	details := []string{fmt.Sprintf("requests in a minute: held %.0f, alone %.0f", held.requests.total(), alone.requests.total())}
-	b.table.add(line, append(append(details, held.lines("held")...), alone.lines("alone")...)...)
+	what := fmt.Sprintf("a quiet fleet, %d Applications, an interval of %s", b.siblings, b.interval)
+	b.table.addSpans(what, held.per(intervals), alone.per(intervals), 1.5)
 	return nil
 }
 
-// measureQuiet lets two intervals pass, because one idle run follows each push. It returns the mean cost of the next ones. Idle use is subtracted.
-func (m *meter) measureQuiet(ctx context.Context, intervals int) (cost, error) {
-	if err := pause(ctx, 2*quietInterval); err != nil {
+// addSpans adds a row with the CPU time of one interval on both sides, and the requests below it. No goal is 0.
+func (t *table) addSpans(what string, held, alone cost, goal float64) {
+	line := compare(what+", CPU time in each", named{"held", stats.Sample{held.total()}}, named{"alone", stats.Sample{alone.total()}}, goal)
+	ofHeld, ofAlone := held.requests.total(), alone.requests.total()
+	requests := fmt.Sprintf("requests: held %.0f, alone %.0f, ratio %.2f", ofHeld, ofAlone, ofHeld/ofAlone)
+	t.add(line, slices.Concat([]string{requests}, held.lines("held"), alone.lines("alone"))...)
+}
+
+// measureSpan lets a fleet settle, and returns what is spent during live. Idle use is subtracted from the CPU time.
+func (m *meter) measureSpan(ctx context.Context, live func() error) (cost, error) {
+	if err := pause(ctx, settlesIn); err != nil {
 		return cost{}, err
 	}
 	requestsBefore, errRequests := m.requests(ctx) // a scrape costs processor time, so it is outside
 	cpuBefore, errCPU := m.cpu()
-	span := time.Duration(intervals) * quietInterval
-	if err := errors.Join(errRequests, errCPU, pause(ctx, span)); err != nil {
+	begin := time.Now()
+	if err := errors.Join(errRequests, errCPU, live()); err != nil {
 		return cost{}, err
 	}
 	var spent cost
@@ -139,12 +91,12 @@ func (m *meter) measureQuiet(ctx context.Context, intervals int) (cost, error) {
 		return cost{}, err
 	}
 	spent.cpu.add(cpuBefore, -1)
-	spent.cpu.add(m.idle, -span.Seconds())
+	spent.cpu.add(m.idle, -time.Since(begin).Seconds())
 	spent.requests.add(requestsBefore, -1)
 	if spent.cpu[cluster.APIServer] < 0 {
 		return cost{}, errors.New("the API server was busier before the fleet existed than with it, so its idle use is not known")
 	}
-	return spent.per(intervals), nil
+	return spent, nil
 }
 
 const applicationOfFleet = `

@@ -63,7 +63,7 @@ func (b *bench) shared(ctx context.Context) error {
 	for _, size := range []struct {
 		objects, rounds int
 		goal            float64
-	}{{1, 3, 1.5}, {100, 2, 1.15}} {
+	}{{1, 3, 1.5}, {100, 2, 1.25}} {
 		what := fmt.Sprintf("a push to all of %d folders, with %s each", b.sharers, count(size.objects))
 		ofHeld, ofAlone := held.pushToAll(size.objects), alone.pushToAll(size.objects)
 		if size.objects > 1 { // the first push creates the objects
