@@ -84,8 +84,12 @@ type EditTrail struct {
 	// +optional
 	FileCount int32 `json:"fileCount,omitempty"`
 
-	// Files are the first 500 of these objects, each with its file. For each chart of an Application, an entry of the
-	// kind ValuesFile follows.
+	// FileTable has a line of CSV for each of the first 500 of these objects: its group, kind, namespace, name and file, such as
+	// `apps,Deployment,shop,web,prod/web.yaml`. For each chart of an Application, a line of the kind ValuesFile follows.
+	// +optional
+	FileTable FileTable `json:"fileTable,omitempty"`
+
+	// Files is that list as earlier releases have stored it. gitmirror replaces it by fileTable.
 	// +listType=atomic
 	// +optional
 	Files []ObjectFile `json:"files,omitempty"`

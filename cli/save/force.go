@@ -89,7 +89,7 @@ func findForceTarget(ctx context.Context, c client.Client, named client.ObjectKe
 
 // hasFileIn reports whether a GitTarget lists the file of an object in a namespace.
 func hasFileIn(t *v1alpha1.GitTarget, namespace string) bool {
-	return slices.ContainsFunc(t.Status.Files, func(f v1alpha1.ObjectFile) bool { return cmp.Or(f.Object.Namespace, t.Namespace) == namespace })
+	return slices.ContainsFunc(t.Status.ObjectFiles(), func(f v1alpha1.ObjectFile) bool { return cmp.Or(f.Object.Namespace, t.Namespace) == namespace })
 }
 
 // printForced prints what a request would commit. It returns an error if the user has yet to name a field that looks like a secret.

@@ -98,7 +98,7 @@ func chooseUndoTargets(targets []*v1alpha1.GitTarget, asked v1alpha1.UndoRequest
 		switch {
 		case hasEdit(t.Status, asked):
 			withEdit = append(withEdit, t)
-		case asked.Object != nil && slices.ContainsFunc(t.Status.Files, func(f v1alpha1.ObjectFile) bool { return render.SameObject(f.Object, *asked.Object) }):
+		case asked.Object != nil && slices.ContainsFunc(t.Status.ObjectFiles(), func(f v1alpha1.ObjectFile) bool { return render.SameObject(f.Object, *asked.Object) }):
 			withFile = append(withFile, t)
 		}
 	}

@@ -204,7 +204,7 @@ func refusedRule(rules []v1alpha1.WatchRule) (reason *Reason) {
 func (q Question) reportedBy(m Mirror) Finding {
 	t := m.Target
 	f := Finding{
-		GitTarget: t.Namespace + "/" + t.Name, Branch: t.Spec.Branch, File: q.fileIn(t.Status.Files),
+		GitTarget: t.Namespace + "/" + t.Name, Branch: t.Spec.Branch, File: q.fileIn(t.Status.ObjectFiles()),
 		Cluster: binding.MirroredCluster(t).OtherName(), Edits: q.editsIn(m), Events: q.eventsIn(m),
 	}
 	f.History = q.historyOf(f.Edits, t.Status.Changes)

@@ -23,7 +23,7 @@ func (q Question) addRelease(m Mirror, f *Finding) {
 		release, document = f.Edits[0].Helm.Release, f.Edits[0].Helm.Document
 	}
 	if release.Name != "" && f.File == "" {
-		f.HelmRelease, f.File = release.Namespace+"/"+release.Name, Question{Object: document}.fileIn(t.Status.Files)
+		f.HelmRelease, f.File = release.Namespace+"/"+release.Name, Question{Object: document}.fileIn(t.Status.ObjectFiles())
 	}
 	if release.Name != "" {
 		f.Events = append(f.Events, hiddenIn(m, release)...)
@@ -55,7 +55,7 @@ func (q Question) valuesFiles(m Mirror, f Finding) string {
 		return ""
 	}
 	var files []string
-	for _, entry := range m.Target.Status.Files {
+	for _, entry := range m.Target.Status.ObjectFiles() {
 		if entry.Object.Kind == v1alpha1.ValuesFileKind {
 			files = append(files, entry.File)
 		}

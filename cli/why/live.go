@@ -49,7 +49,8 @@ func (q Question) Patience(now time.Time) (wait time.Duration) {
 // judgeLive returns the state of an object against which the GitTarget's status names no obstacle.
 func (q Question) judgeLive(m Mirror, f Finding) (editstate.State, *Reason) {
 	st := m.Target.Status
-	filesCut := int(st.FileCount) > len(st.Files)
+	listed := len(st.ObjectFiles())
+	filesCut := int(st.FileCount) > listed
 	switch {
 	case q.Live == nil && f.known():
 		return editstate.Mirrored, nil
@@ -74,7 +75,7 @@ func (q Question) judgeLive(m Mirror, f Finding) (editstate.State, *Reason) {
 	case filesCut && capture.NamesApplier(q.Live, m.applier()): // the app has applied it, and the status lists each edit that Git lacks
 		return editstate.Mirrored, nil
 	case filesCut && skip != capture.Derived && skip != capture.OneOff:
-		return editstate.Unknown, ListCut.because(fmt.Sprintf("the status names the files of only %d of %d objects", len(st.Files), st.FileCount))
+		return editstate.Unknown, ListCut.because(fmt.Sprintf("the status names the files of only %d of %d objects", listed, st.FileCount))
 	case skip == capture.PlacedByApplier && st.FileCount == 0:
 		return editstate.Unknown, NotReported.because(fmt.Sprintf("gitmirror has not listed the files of the folder %s yet, or that has none", m.Target.Spec.Path))
 	case skip == capture.PlacedByApplier:

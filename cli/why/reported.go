@@ -155,7 +155,7 @@ func Find(st v1alpha1.GitTargetStatus, typed schema.GroupResource, namespace, na
 	for _, e := range st.Missed {
 		named = append(named, e.Object)
 	}
-	for _, f := range st.Files {
+	for _, f := range st.ObjectFiles() {
 		named = append(named, f.Object)
 	}
 	for _, o := range named {

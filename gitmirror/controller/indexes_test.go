@@ -98,7 +98,7 @@ func TestAnApplierOverlapsOnlyTargetsOfTheClusterThatItAppliesTo(t *testing.T) {
 			t.Errorf("destination %q: %t", destination, got)
 		}
 		ofChart := spec.DeepCopy()
-		ofChart.Status.Files = []v1alpha1.ObjectFile{{Object: v1alpha1.ObjectReference{Kind: v1alpha1.ValuesFileKind, Name: "apps/values.yaml"}}}
+		ofChart.Status.FileTable = v1alpha1.NewFileTable(v1alpha1.ObjectFile{Object: v1alpha1.ObjectReference{Kind: v1alpha1.ValuesFileKind, Name: "apps/values.yaml"}})
 		if controller.Overlaps(t.Context(), controllertest.Holding(t, objs...), trigger, ofChart, git) {
 			t.Errorf("destination %q: it waits for the values of another Application", destination)
 		}

@@ -28,7 +28,7 @@ func Overlaps(ctx context.Context, c client.Reader, trigger v1alpha1.Trigger, ta
 // writesOnlyValues reports whether the Application of a target has only charts. Its edits go to values files that no other
 // Application reads, so the Applications whose files are in the same folder need not wait for them.
 func writesOnlyValues(target *v1alpha1.GitTarget) bool {
-	return target.Status.FileCount == 0 && len(target.Status.Files) > 0
+	return target.Status.FileCount == 0 && len(target.Status.ObjectFiles()) > 0
 }
 
 // sharesFolder is overlaps, if both have the same repository and cluster.

@@ -55,10 +55,10 @@ func (r *running) listFiles() {
 	files, count := t.Files(rendered)
 	r.listing = now
 	r.own(func() {
-		if count != r.listed.FileCount || !slices.Equal(files, r.listed.Files) {
+		if count != r.listed.FileCount || files != r.listed.FileTable {
 			r.mirror.news.Add(news{target: r.name})
 		}
-		r.listed.Files, r.listed.FileCount = files, count
+		r.listed.FileTable, r.listed.FileCount = files, count
 	})
 }
 

@@ -32,7 +32,7 @@ func (r *running) report() target.Report {
 	if !s.StuckSince.IsZero() {
 		s.Stuck = append(s.Stuck, r.state.AheadOfGit()...)
 	}
-	s.Trail.Changes, s.Trail.Files, s.Trail.FileCount = r.listed.Changes, r.listed.Files, r.listed.FileCount
+	s.Trail.Changes, s.Trail.FileTable, s.Trail.FileCount = r.listed.Changes, r.listed.FileTable, r.listed.FileCount
 	if list := r.inspection.list.Load(); list != nil {
 		s.Uneditable = &list.Status
 	}

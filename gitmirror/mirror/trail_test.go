@@ -21,8 +21,8 @@ func TestTheTrailFollowsAnEditUntilItIsApplied(t *testing.T) {
 	s.set(target)
 	s.watched()
 	trail := s.until("the files", func(st core.Report) bool { return st.Trail.FileCount > 0 }).Trail
-	if trail.FileCount != 1 || trail.Files[0] != (v1alpha1.ObjectFile{Object: web, File: "apps/web.yaml"}) {
-		t.Errorf("files: %v", trail.Files)
+	if trail.FileCount != 1 || trail.FileTable != ",ConfigMap,shop,web,apps/web.yaml\n" {
+		t.Errorf("files: %v", trail.FileTable)
 	}
 
 	target.Suspended = true

@@ -207,7 +207,8 @@ func (s *State) Report(now time.Time, w World) Report {
 }
 
 // Files returns the first objects that a target mirrors, and the number of all.
-func (t Spec) Files(rendered *render.Snapshot) (files []v1alpha1.ObjectFile, count int32) {
+func (t Spec) Files(rendered *render.Snapshot) (_ v1alpha1.FileTable, count int32) {
+	var files []v1alpha1.ObjectFile
 	for _, o := range rendered.Objects {
 		if !t.MirrorsRendered(rendered, o) {
 			continue
@@ -222,5 +223,5 @@ func (t Spec) Files(rendered *render.Snapshot) (files []v1alpha1.ObjectFile, cou
 			files = append(files, v1alpha1.ObjectFile{Object: render.ValuesFile(own).Reference(), File: own})
 		}
 	}
-	return files, count
+	return v1alpha1.NewFileTable(files...), count
 }

@@ -115,6 +115,7 @@ status:
   lastPullRequest: *request
   lastReviewNumber: 7
   fileCount: 1
+  fileTable: ",ConfigMap,,app,apps/app.yaml"
   files: [{object: {kind: ConfigMap, name: app}, file: apps/app.yaml}]
   conditions:
     - {type: Ready, status: Unknown, reason: Progressing, message: "", lastTransitionTime: "2030-01-02T03:04:05Z"}

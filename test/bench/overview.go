@@ -100,7 +100,7 @@ func createUsed(ctx context.Context, c client.Client, name string) error {
 	}
 	for i := range objectsPerTarget {
 		object := v1alpha1.ObjectReference{Kind: "ConfigMap", Namespace: name, Name: fmt.Sprintf("cm-%03d", i)}
-		ofTarget.Files = append(ofTarget.Files, v1alpha1.ObjectFile{Object: object, File: "apps/" + name + "/" + object.Name + ".yaml"})
+		ofTarget.FileTable += v1alpha1.NewFileTable(v1alpha1.ObjectFile{Object: object, File: "apps/" + name + "/" + object.Name + ".yaml"})
 		if i < v1alpha1.MaxCommittedEdits {
 			ofTarget.Committed = append(ofTarget.Committed, v1alpha1.CommittedEdit{
 				Object: object, Action: v1alpha1.EditUpdate, Author: cluster.Alice, Commit: commit, At: now, AppliedWith: commit,

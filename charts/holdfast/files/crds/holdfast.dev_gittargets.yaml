@@ -1685,10 +1685,14 @@ spec:
                   gives. It may be some seconds behind the branch.
                 format: int32
                 type: integer
-              files:
+              fileTable:
                 description: |-
-                  Files are the first 500 of these objects, each with its file. For each chart of an Application, an entry of the
-                  kind ValuesFile follows.
+                  FileTable has a line of CSV for each of the first 500 of these objects: its group, kind, namespace, name and file, such as
+                  `apps,Deployment,shop,web,prod/web.yaml`. For each chart of an Application, a line of the kind ValuesFile follows.
+                type: string
+              files:
+                description: Files is that list as earlier releases have stored it.
+                  gitmirror replaces it by fileTable.
                 items:
                   description: ObjectFile says where an object comes from.
                   properties:
