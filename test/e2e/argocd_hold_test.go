@@ -148,26 +148,21 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		windows(ctx, `[{"kind":"deny","schedule":"* * * * *","duration":"1h","applications":["argo-window"]}]`)
 		DeferCleanup(windows, "null")
 
-		before := head(ctx, t)
-		kubectl(ctx, cluster.Alice, "-n", t.Name, "scale", "deployment/web", "--replicas=3")
-		c, err := t.AwaitCommit(ctx, before, cluster.Alice)
-		Expect(err).NotTo(HaveOccurred())
+		committedBy(ctx, t, cluster.Alice, "scale", "deployment/web", "--replicas=3")
+		pushed := pushLevel(ctx, t, "debug") // the commit of an edit needs no sync
 		Expect(t.AwaitEvent(ctx, v1alpha1.ReasonBlockedByWindow, "web")).To(ContainSubstring("a sync window of project default denies syncs"))
 		Expect(fieldOf(ctx, t.Name, "deployment/web", "{.spec.replicas}")).To(Equal("3"), "a sync that was blocked undoes no edit")
 		answers(ctx, t, cluster.Alice, "status", `True \(sync window\) .* a sync window of project default denies syncs`)
 
 		windows(ctx, "null")
-		_, err = t.AwaitApplied(ctx, c.Hash)
-		Expect(err).NotTo(HaveOccurred())
+		Expect(t.AwaitApplied(ctx, pushed)).Error().NotTo(HaveOccurred())
 	})
 
 	DescribeTable("is synced after its application-controller was killed", Label("soak"), func(ctx SpecContext, prune bool, waitsIn v1alpha1.OperationPhase) {
 		t, a := heldApplication(ctx, scene.Options{Name: fmt.Sprint("argo-kill-", prune), Hold: v1alpha1.HoldStored})
 		a.patch(ctx, `{"spec":{"syncPolicy":{"automated":{"prune":%t}}}}`, prune)
-		var commit string
-		if waitsIn == v1alpha1.OperationRunning { // the sync of an edit that Argo CD has compared needs no further comparison
-			patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"suspend":true}}`)
-			commit = committedBy(ctx, t, cluster.Alice, "scale", "deployment/web", "--replicas=3")
+		if waitsIn == v1alpha1.OperationRunning {
+			scaled(ctx, t, "3")
 			a.refresh(ctx)
 		}
 		Expect(world.Kill(cluster.ApplicationController)).To(Succeed())
@@ -176,16 +171,20 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 				Expect(world.Revive(ctx, cluster.ApplicationController)).To(Succeed())
 			}
 		})
+		var commit, waiting string
 		if waitsIn == v1alpha1.OperationRequested {
 			commit = pushLevel(ctx, t, "debug")
-		} else {
-			patched(ctx, t.Name, "argocdtrigger", "web", `{"spec":{"suspend":false}}`)
+			waiting = fmt.Sprintf("%s %s %s", v1alpha1.OriginRequest, commit, waitsIn)
+		} else { // without pruning, a sync on request needs no comparison, and gets its commit only at its end
+			commit = head(ctx, t)
+			kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "--overwrite", "argocdtrigger/web", v1alpha1.RequestedAtAnnotation+"=now")
+			waiting = fmt.Sprintf("%s  %s", v1alpha1.OriginManual, waitsIn)
 		}
 		operation := func() string {
-			return fieldOf(ctx, t.Name, "argocdtrigger/web", "{.status.operation.commit} {.status.operation.phase}")
+			return fieldOf(ctx, t.Name, "argocdtrigger/web", "{.status.operation.origin} {.status.operation.commit} {.status.operation.phase}")
 		}
-		Eventually(operation, time.Minute, 100*time.Millisecond).Should(Equal(commit + " " + string(waitsIn)))
-		Consistently(operation, 2*time.Second, 200*time.Millisecond).Should(Equal(commit + " " + string(waitsIn)))
+		Eventually(operation, time.Minute, 100*time.Millisecond).Should(Equal(waiting))
+		Consistently(operation, 2*time.Second, 200*time.Millisecond).Should(Equal(waiting))
 		Expect(world.Revive(ctx, cluster.ApplicationController)).To(Succeed())
 		Expect(t.AwaitApplied(ctx, commit)).NotTo(BeNil())
 	},
@@ -231,7 +230,7 @@ var _ = Describe("An Application of Argo CD", Label("argocd"), func() {
 		kubectl(ctx, cluster.Alice, "-n", flux.Name, "scale", "deployment/web", "--replicas=3")
 		c, err := flux.AwaitCommit(ctx, before, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
-		_, err = flux.AwaitApplied(ctx, c.Hash)
+		_, err = flux.EnsureApplied(ctx, c.Hash)
 		Expect(err).NotTo(HaveOccurred())
 	})
 

@@ -44,7 +44,7 @@ var _ = Describe("An edit that waits for its chart", Label("helm", "alone", "soa
 		commit, err := t.AwaitCommit(ctx, pushed, cluster.Alice)
 		Expect(err).NotTo(HaveOccurred())
 		Expect(changedLines(ctx, t, commit.Hash)[1:]).To(ConsistOf("+extraEnv:", "+- name: SALE", `+value: "on"`))
-		Expect(t.AwaitDeployed(ctx, commit.Hash)).To(Succeed())
+		deploy(ctx, t, commit.Hash)
 		Expect(head(ctx, t)).To(Equal(commit.Hash))
 	})
 })

@@ -28,6 +28,8 @@ var _ = Describe("A kustomize-controller that was paused during the resume", Lab
 			edited := generation()
 			c, err := t.AwaitCommit(ctx, before, cluster.Alice)
 			Expect(err).NotTo(HaveOccurred())
+			// The commit of an edit needs no run, so the story asks for one.
+			kubectl(ctx, cluster.Admin, "-n", t.Name, "annotate", "--overwrite", "fluxtrigger/web", v1alpha1.RequestedAtAnnotation+"="+c.Hash)
 			Expect(t.Await(ctx, "the Kustomization is resumed", func(ctx context.Context) (bool, string, error) {
 				f, err := t.Trigger(ctx)
 				op := f.Status.Operation
