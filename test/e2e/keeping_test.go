@@ -23,6 +23,10 @@ type keptSite struct{ *scene.Team }
 const (
 	keptLabelPath = `{.metadata.labels.holdfast\.dev/kept}`
 	keptStatePath = "{.spec.replicas} {.spec.template.spec.containers[0].env[*].name} {.spec.template.spec.containers[0].image}"
+	readinessPath = "{.spec.minReadySeconds}/{.spec.progressDeadlineSeconds}"
+
+	// earlyFailure does not fit the edit of delayReadiness, because the API server wants a deadline above minReadySeconds.
+	earlyFailure = "spec:\n  progressDeadlineSeconds: 50\n"
 )
 
 // newKeptSite lets Alice add an element and remove another, and Bob scale. syncOption is for Argo CD, and may be empty.
@@ -74,6 +78,17 @@ func (s keptSite) awaitLabel(ctx context.Context) {
 func (s keptSite) field(ctx context.Context, path string) string {
 	GinkgoHelper()
 	return liveField(ctx, s.Name, "deployment/web", path)
+}
+
+// delayReadiness lets Alice set minReadySeconds to 100, and waits until that edit is listed.
+func (s keptSite) delayReadiness(ctx context.Context) {
+	GinkgoHelper()
+	kubectl(ctx, cluster.Alice, "-n", s.Name, "patch", "deployment/web", "-p", `{"spec":{"minReadySeconds":100}}`)
+	Expect(s.Await(ctx, "the edit is listed", func(ctx context.Context) (bool, string, error) {
+		trigger, err := s.AnyTrigger(ctx)
+		listed := fmt.Sprint(trigger.Reported().Keep)
+		return strings.Contains(listed, "minReadySeconds"), listed, err
+	})).To(Succeed())
 }
 
 // push changes a text in the Deployment's file, and waits until that is applied.
@@ -177,31 +192,31 @@ var _ = Describe("Kept fields", Label("badday"), func() {
 		Expect(s.field(ctx, keptStatePath)).To(Equal("5 DEBUG registry.example/web:2.0"))
 	})
 
-	It("make a push wait that they do not fit, and get no object deleted under force", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
+	It("yield to a push that does not fit them, and the other edits stay", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
 		s := newKeptSite(ctx, scene.Options{Name: "kept-invalid"}, "")
-		kubectl(ctx, cluster.Alice, "-n", s.Name, "patch", "deployment/web", "-p", `{"spec":{"minReadySeconds":100}}`)
-		Expect(s.Await(ctx, "the edit is listed", func(ctx context.Context) (bool, string, error) {
-			trigger, err := s.AnyTrigger(ctx)
-			listed := fmt.Sprint(trigger.Reported().Keep)
-			return strings.Contains(listed, "minReadySeconds"), listed, err
-		})).To(Succeed())
-		const state = "{.metadata.uid} {.spec.minReadySeconds}"
+		s.delayReadiness(ctx)
+		uid := s.field(ctx, "{.metadata.uid}")
+		s.push(ctx, "spec:\n", earlyFailure)
+		Expect(s.field(ctx, "{.metadata.uid} "+readinessPath)).To(Equal(uid + " /50"))
+		Expect(s.field(ctx, keptStatePath)).To(Equal("5 DEBUG registry.example/web:1.0"))
+	})
+
+	It("get no object deleted under force, because a push waits", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
+		s := newKeptSite(ctx, scene.Options{Name: "kept-force"}, "")
+		s.delayReadiness(ctx)
+		const state = "{.metadata.uid} " + readinessPath
 		edited := s.field(ctx, state)
 
-		By("the API server wants a deadline above minReadySeconds")
-		web := strings.Replace(scene.Web(s.Name)["apps/web.yaml"], "spec:\n", "spec:\n  progressDeadlineSeconds: 50\n", 1)
-		push(ctx, s.Team, "Fail sooner", map[string]string{"apps/web.yaml": web})
-		Expect(s.Await(ctx, "the push waits", func(ctx context.Context) (bool, string, error) {
-			trigger, err := s.AnyTrigger(ctx)
-			obstacle := fmt.Sprint(trigger.Reported().Obstacle)
-			namesBoth := strings.Contains(obstacle, "spec.minReadySeconds") && strings.Contains(obstacle, "the pushed spec.progressDeadlineSeconds")
-			return namesBoth, obstacle + scene.Say(trigger), err
-		})).To(Succeed())
-
-		By("force takes the label away, and the push still waits")
+		By("force takes the label away")
 		patched(ctx, cluster.FluxNamespace, "kustomization", s.Name, `{"spec":{"force":true}}`)
 		Expect(s.AwaitEvent(ctx, v1alpha1.ReasonNotKept, "web")).To(ContainSubstring("has force on"))
 		Expect(s.field(ctx, state+keptLabelPath)).To(Equal(edited))
+
+		By("a push that does not fit the edit waits")
+		web := strings.Replace(scene.Web(s.Name)["apps/web.yaml"], "spec:\n", earlyFailure, 1)
+		push(ctx, s.Team, "Fail sooner", map[string]string{"apps/web.yaml": web})
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, s.Name, "fluxtrigger/web", "{.status.obstacle.message}").Should(ContainSubstring("has force on"))
+		Consistently(s.field, 5*time.Second).WithArguments(ctx, state+keptLabelPath).Should(Equal(edited))
 	})
 
 	It("follow no forged record, and end with a release without a holder", Label("flux", "soak"), storyBound, func(ctx SpecContext) {
