@@ -223,7 +223,12 @@ kubectl -n argocd create rolebinding reader --role=reader --user=reader`)
 		Expect(fleetTip(ctx).Message).To(ContainSubstring(trailers))
 		Expect(fleetTip(ctx).AuthorName).To(Equal("bob"))
 
-		By("bob deletes an object that only production has")
+		By("bob deletes an object that only production has, after temporary edits were turned off")
+		const target = "gittarget/web-production"
+		patched(ctx, "argocd", "holdpolicy", "all", `{"spec":{"temporaryEdits":false}}`)
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, "argocd", target, "{.spec.temporaryEdits}").Should(Equal("false"))
+		generation := fieldOf(ctx, "argocd", target, "{.metadata.generation}")
+		Eventually(fieldOf, time.Minute).WithArguments(ctx, "argocd", target, "{.status.observedGeneration}").Should(Equal(generation))
 		const listing, motd = "apps/web/production/kustomization.yaml", "apps/web/production/motd.yaml"
 		Expect(world.Git.Commit(ctx, fleetRepository, "main", bob, "Add a message", map[string]string{
 			motd: levelManifest("motd", "info"), listing: strings.Replace(fleetFile(ctx, listing), "resources:\n", "resources:\n  - motd.yaml\n", 1),
@@ -332,7 +337,7 @@ kubectl -n production create secret generic kubeconfig --from-file=value=`+s.spo
     sourceRef: {kind: GitRepository, name: fleet, namespace: flux-system}}}`)).To(Succeed())
 		kubectl(ctx, cluster.Admin, "-n", "production", "wait", "kustomization/cart", "--for=condition=Ready", "--timeout=1m")
 
-		const adopt = "holdfast adopt -A --all --follow --add-namespaces"
+		const adopt = "holdfast adopt -A --all --add-namespaces"
 		for _, command := range []string{"holdfast status -A", adopt + " --dry-run || true"} {
 			Expect(s.page(ctx, cluster.Admin, command)).To(ContainSubstring("holdfast connect CONTEXT --apps-in production && " + adopt))
 		}

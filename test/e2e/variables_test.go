@@ -113,7 +113,7 @@ var _ = Describe("A password that Flux takes from a Secret stays out of Git", La
 		stopGitmirror(true)
 		renameGreeting(ctx, t)
 		runGitmirror(ctx)
-		awaitEventLine(ctx, t, `env\[GREETING\] has a variable whose value is not known`)
+		awaitEventLine(ctx, t, `env\[GREETING\] is encrypted, or has a variable whose value is not known`)
 	})
 
 	It("if it is removed and added again, also without a trigger", Label("soak"), storyBound, func(ctx SpecContext) {
