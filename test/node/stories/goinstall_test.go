@@ -65,7 +65,7 @@ var _ = Describe("The command from go install", Label("node", "goinstall", "soak
 
 		var said string
 		commands := readmeCommands()
-		for _, command := range []string{commands.installWatch, commands.watch, commands.install, commands.adopt} {
+		for _, command := range []string{commands.installWatch, commands.watch, commands.install, overHTTP(commands.adopt, name)} {
 			By(command)
 			command = strings.Replace(command, "--username bot", "--username "+cluster.GitHoldfast, 1)
 			said += shell(ctx, typed+onTerminal(command, "y"))

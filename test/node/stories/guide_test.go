@@ -12,6 +12,7 @@ import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
 
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
@@ -128,15 +129,13 @@ func appliedOnlyOnRequest(ctx context.Context, commit string) {
 	needsNoRun(ctx, "team-a", "fluxtrigger/team-a", commit)
 	shell(ctx, "holdfast apply team-a/team-a")
 	appliesCommit(ctx, "team-a", commit)
-	eventuallyField(ctx, cluster.FluxNamespace, "kustomization/team-a", "{.spec.suspend}").Should(Equal("true"))
+	restsUnder(ctx, v1alpha1.HoldLocal, "team-a")
 }
 
 func guideStories() {
 	It("goes from a running Flux to a held Kustomization, with its commands as they are printed", storyBound, func(ctx SpecContext) {
 		installed(ctx)
-		k, err := guideTeam.Kustomization(ctx)
-		Expect(err).NotTo(HaveOccurred())
-		Expect(k.Spec.Suspend).To(BeTrue())
+		restsUnder(ctx, v1alpha1.HoldLocal, "team-a")
 
 		By("and an edit goes round: into Git by its author, and from there applied on request")
 		c, err := guideTeam.AwaitCommit(ctx, "", "admin@users.holdfast.invalid")

@@ -35,9 +35,9 @@ func stillTeam(ctx context.Context, name string) *scene.Team {
 	}, NodeTimeout(30*time.Second))
 	tip, err := world.Git.Head(ctx, name, gitserver.Branch)
 	Expect(err).NotTo(HaveOccurred())
-	_, err = t.AwaitApplied(ctx, tip)
+	_, err = t.EnsureApplied(ctx, tip)
 	Expect(err).NotTo(HaveOccurred())
-	kubectl(ctx, "-n", name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"spec":{"quietPeriod":"1h"}}`)
+	kubectl(ctx, "-n", name, "patch", "fluxtrigger", "web", "--type=merge", "-p", `{"spec":{"quietPeriod":"1h","pushDelay":"1h","deadline":"1h","onPush":"Run"}}`)
 	return t
 }
 

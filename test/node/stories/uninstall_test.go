@@ -11,6 +11,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/view"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
 	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/node"
@@ -22,7 +23,7 @@ func free(ctx context.Context, t *scene.Team, trigger string) {
 	GinkgoHelper()
 	k := kustomization(ctx, t)
 	Expect(k.Spec.Suspend).To(BeFalse())
-	Expect(k.Annotations).NotTo(HaveKey(v1alpha1.HeldByAnnotation))
+	Expect(k.Annotations).NotTo(Or(HaveKey(v1alpha1.HeldByAnnotation), HaveKey(view.Annotation)))
 	Expect(k.Finalizers).NotTo(ContainElement(v1alpha1.HoldFinalizer))
 	for _, m := range k.ManagedFields {
 		Expect(m.Manager).NotTo(Equal(v1alpha1.HolderFieldManager))
@@ -70,8 +71,7 @@ func reinstalled(ctx context.Context) {
 			shell(ctx, script)
 		}
 	}
-	Eventually(func() bool { return kustomization(ctx, guideTeam).Spec.Suspend }).WithContext(ctx).WithTimeout(podBound).WithPolling(lookEvery).
-		Should(BeTrue(), "it is held again")
+	restsUnder(ctx, v1alpha1.HoldLocal, "team-a")
 }
 
 // podless ends every pod of Holdfast and kustomize-controller, and returns when there is none.
@@ -158,6 +158,7 @@ func uninstallStories() {
 		}
 		k := kustomization(ctx, guideTeam)
 		Expect(k.Spec.Suspend).To(BeFalse())
+		Expect(k.Annotations).NotTo(HaveKey(view.Annotation))
 		Expect(k.Finalizers).NotTo(ContainElement(v1alpha1.HoldFinalizer))
 		uninstalled(ctx)
 		Expect(holderOf(controllerPod(ctx))).To(BeNil())

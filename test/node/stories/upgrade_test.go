@@ -3,6 +3,8 @@ package stories
 import (
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
+
+	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 )
 
 func upgradeStories() {
@@ -11,7 +13,9 @@ func upgradeStories() {
 	It("leaves what is held as it is, with its commands as they are printed", storyBound, func(ctx SpecContext) {
 		run := blocks("operate/upgrade.md")
 		Expect(run).To(HaveLen(3), "the last one, which needs no pods, is run by test/e2e")
-		before := kustomization(ctx, guideTeam)
+		restsUnder(ctx, v1alpha1.HoldLocal, "team-a")
+		stored := stillTeam(ctx, "node-upgrade")
+		before := kustomization(ctx, stored)
 		Expect(before.Spec.Suspend).To(BeTrue())
 		old := controllerPod(ctx)
 
@@ -27,7 +31,8 @@ func upgradeStories() {
 		Expect(pod.UID).NotTo(Equal(old.UID))
 		Expect(holderOf(pod)).To(HaveField("Image", chartImage()))
 
-		after := kustomization(ctx, guideTeam)
+		restsUnder(ctx, v1alpha1.HoldLocal, "team-a")
+		after := kustomization(ctx, stored)
 		Expect(after.Spec.Suspend).To(BeTrue())
 		Expect(after.Generation).To(Equal(before.Generation), "it was resumed in between")
 		Expect(after.Status.LastAppliedRevision).To(Equal(before.Status.LastAppliedRevision))
