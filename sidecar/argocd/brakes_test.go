@@ -283,9 +283,9 @@ func TestASwitchOfTheHoldLeavesArgoCDNoMomentToSync(t *testing.T) {
 
 func TestAPauseNamesTheWaysThatEndIt(t *testing.T) {
 	for script, want := range map[string]string{
-		", rollback":                  "To go on, turn automated sync on, use holdfast resume team/web, or run: kubectl",
-		"gate, rollback":              "To go on, use holdfast resume team/web, or run: kubectl",
-		"generated disable, rollback": "To go on, use holdfast resume team/web, or run: kubectl",
+		", rollback":                  "To go on, turn automated sync on, or run: holdfast resume team/web",
+		"gate, rollback":              "To go on, run: holdfast resume team/web",
+		"generated disable, rollback": "To go on, run: holdfast resume team/web",
 		", none":                      `{"automated":{"prune":true,"enabled":false}}`,
 		"local, none":                 `{"automated":{"prune":true,"enabled":true}}`,
 		"local aware, rollback noted": "condition AutoSyncPausedWarning says, or run: argocd app sync team/web",

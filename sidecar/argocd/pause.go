@@ -51,11 +51,8 @@ func (s *State) observePause(a *argocd.Application) {
 		}
 		return
 	}
-	if s.isPausedByRollback() {
-		s.Trigger.Pauses.OtherWays = "use holdfast resume " + s.Trigger.Namespace + "/" + s.Trigger.Name
-		if s.obeysEnable(a) {
-			s.Trigger.Pauses.OtherWays = "turn automated sync on, " + s.Trigger.Pauses.OtherWays
-		}
+	if s.isPausedByRollback() && s.obeysEnable(a) {
+		s.Trigger.Pauses.OtherWays = "turn automated sync on"
 	}
 }
 

@@ -75,7 +75,7 @@ func TestTheKustomizationTellsTheTruthAboutPauses(t *testing.T) {
 
 func TestTheStatusNamesEachPauseAndItsRemedy(t *testing.T) {
 	want := `deploys are paused by bob until ` + now.Add(time.Hour).Format(time.RFC3339) + `, with the reason "a migration", and paused by alice. ` +
-		`To go on, run: kubectl -n team patch fluxtrigger app --type=merge -p '{"spec":{"suspend":false}}' && flux resume kustomization app -n team`
+		`To go on, run: holdfast resume team/app && flux resume kustomization app -n team`
 	if got := Decide(seen(held, pausedByAlice, pausedByBob(time.Hour))).Status.Pause; got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}

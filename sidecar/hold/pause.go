@@ -76,11 +76,12 @@ func describePause(details *v1alpha1.Pause) string {
 }
 
 // pauseTexts describes all pauses, and returns the commands that end them. Both are empty if nothing is paused.
-func (t Trigger) pauseTexts() (description, command string) {
+// resumeTrigger is the command that ends the pause of the trigger itself.
+func (t Trigger) pauseTexts(resumeTrigger string) (description, command string) {
 	var descriptions, commands []string
 	if t.Pauses.OfTrigger {
 		descriptions = append(descriptions, describePause(t.Pauses.Details))
-		commands = append(commands, t.kubectl("patch")+` --type=merge -p '{"spec":{"suspend":false}}'`)
+		commands = append(commands, resumeTrigger)
 	}
 	if t.Pauses.ApplierBy != "" {
 		descriptions = append(descriptions, "paused by "+t.Pauses.ApplierBy)
@@ -91,7 +92,7 @@ func (t Trigger) pauseTexts() (description, command string) {
 
 // pauseMessage returns what the status says about a pause, or "" if nothing is paused.
 func (t Trigger) pauseMessage() string {
-	description, command := t.pauseTexts()
+	description, command := t.pauseTexts("holdfast resume " + t.Namespace + "/" + t.Name)
 	if description == "" {
 		return ""
 	}
@@ -140,7 +141,8 @@ func (s State) pauseChange() PauseChange {
 // says what that person sees, such as "automated sync off". pause is the command that pauses. It has a line of its own, because
 // kubectl describe cuts each line at 140 characters.
 func (s State) Note(held, pause string) string {
-	if description, command := s.Trigger.pauseTexts(); description != "" {
+	withoutHoldfast := s.Trigger.kubectl("patch") + ` --type=merge -p '{"spec":{"suspend":false}}'`
+	if description, command := s.Trigger.pauseTexts(withoutHoldfast); description != "" {
 		return fmt.Sprintf("Deploys are %s.\n%s\n%s", description, s.Trigger.Pauses.beforeCommand(), command)
 	}
 	return fmt.Sprintf("Holdfast keeps %s, but still deploys pushes; to pause them, run:\n%s", held, pause)
