@@ -27,11 +27,11 @@ func (s State) chooseHold(a *argocd.Application) choice {
 	}
 	switch {
 	case !s.offersLocalHold():
-		return stored("the install has no local holds. They need the chart's value argocd.localHold, a fence.mode other than Deny, and Argo CD in the cluster of Holdfast")
+		return stored("the install has no local holds, which need the chart's value argocd.localHold, a fence.mode other than Deny, and Argo CD in the cluster of Holdfast")
 	case s.Enforces():
 		return stored("a gate needs a stored hold, because it must also block while the injector is down")
 	case hasGate:
-		return stored("the Application has had a gate. To end its protection, remove its annotation " + v1alpha1.GatedAnnotation)
+		return stored("the Application has had a gate; to end its protection, remove its annotation " + v1alpha1.GatedAnnotation)
 	case s.syncOff == v1alpha1.SyncOffHold:
 		return stored("automated sync was off for a stored hold, and a local hold would take that for a pause. " + a.HowToTurnSyncOn())
 	case s.lacksProof():

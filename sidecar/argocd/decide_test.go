@@ -153,8 +153,8 @@ func TestDecide(t *testing.T) {
 		{"automated sync that is turned off stays as it is", seen(automates(new(false))), hold.Suspend, "Suspending", ""},
 		{"a stored hold turns it off", seen(automates(new(true))), hold.Suspend, "Suspending", ""},
 		{"a stored hold turns it off once more", seen(held, automates(new(true))), hold.Suspend, "Suspending", ""},
-		{"it reports automated sync that stays on", seen(automates(nil), annotated(v1alpha1.AutomatedSyncAnnotation, "null")), hold.Wait, "NotConfigured", "Before version 3.1"},
-		{"and then reports it", seen(held, automates(new(true)), annotated(v1alpha1.ResumedByAnnotation, "x")), hold.Wait, "NotConfigured", "Find the client that turns it on"},
+		{"it reports automated sync that stays on", seen(automates(nil), annotated(v1alpha1.AutomatedSyncAnnotation, "null")), hold.Wait, "NotConfigured", "before version 3.1"},
+		{"and then reports it", seen(held, automates(new(true)), annotated(v1alpha1.ResumedByAnnotation, "x")), hold.Wait, "NotConfigured", "find the client that turns it on"},
 		{"an ApplicationSet would turn it on again", seen(automates(nil), func(s *Seen) {
 			s.Application.OwnerReferences = []metav1.OwnerReference{{Kind: "ApplicationSet", Name: "all", Controller: new(true)}}
 		}), hold.Wait, "NotConfigured", "spec: {template:"},

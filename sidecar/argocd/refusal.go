@@ -50,7 +50,7 @@ func (s State) refuseAutomatedSync(remedy string) *hold.Refusal {
 	switch {
 	case !s.asksForLocalHold():
 	case s.Enforces():
-		refusal.Message = s.choice.cause + ". But " + refusal.Message
+		refusal.Message = s.choice.cause + ", but " + refusal.Message
 	default:
 		refusal.Message = fmt.Sprintf("%s syncs on its own, because %s", s.Applier.Name, s.choice.cause)
 		refusal.Passing = s.lacksProof()
@@ -85,7 +85,7 @@ func managedPart(a *argocd.Application) string {
 const off = `spec.syncPolicy.automated.enabled to false`
 
 // automates returns how to turn automated sync off, if it is on and the holder does not do that; else "". What another object
-// writes to the Application comes back, so it must be changed there.
+// writes to the Application comes back, so it must be changed there. The text ends no sentence, because the condition adds one.
 func (s State) automates(a *argocd.Application) string {
 	parent := tracking.Of(a).Application
 	parentLeavesIt := s.isChild() && !a.EnablesAutomation()
@@ -93,11 +93,11 @@ func (s State) automates(a *argocd.Application) string {
 	case !a.Automates():
 		return ""
 	case a.ApplicationSet() != "":
-		return fmt.Sprintf("ApplicationSet %s writes it. Set this in the ApplicationSet: spec: {template: {spec: {syncPolicy: {automated: {enabled: false}}}}}", a.ApplicationSet())
+		return fmt.Sprintf("ApplicationSet %s writes it, so set this there: spec: {template: {spec: {syncPolicy: {automated: {enabled: false}}}}}", a.ApplicationSet())
 	case parent != "" && !parentLeavesIt:
-		return fmt.Sprintf("Application %s applies it from Git. In that repository, set %s", parent, off)
+		return fmt.Sprintf("Application %s applies it from Git, so set %s in that repository", parent, off)
 	case a.Annotations[v1alpha1.ResumedByAnnotation] != "" && !s.pauseHasJustEnded(), turnedOff(a) && !s.WasHeld():
-		return fmt.Sprintf("the holder has turned it off, and it is on again. Find the client that turns it on, and set %s. Before version 3.1, Argo CD cannot turn it off", off)
+		return fmt.Sprintf("the holder has turned it off, and it is on again, so find the client that turns it on, and set %s (Argo CD ignores that before version 3.1)", off)
 	}
 	return ""
 }

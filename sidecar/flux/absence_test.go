@@ -11,7 +11,7 @@ import (
 )
 
 func TestAnAbsentGitmirrorIsTheReasonOfReady(t *testing.T) {
-	const byItself = "The holder applies each push by itself, after 2m0s"
+	const byItself = "the holder applies each push by itself, after 2m0s"
 	ofParent := func(s *Seen) { s.Trigger.Labels = map[string]string{"kustomize.toolkit.fluxcd.io/name": "flux-system"} }
 	obstacle := func(s *Seen) {
 		s.Trigger.Status.Obstacle = &v1alpha1.Obstacle{Reason: v1alpha1.ReasonWaitingForEdits, Message: "it waits"}
@@ -35,11 +35,14 @@ func TestAnAbsentGitmirrorIsTheReasonOfReady(t *testing.T) {
 		{"the gate plans without gitmirror", seen(held, gated(false)), "False", byItself},
 		{"it verifies no signature", seen(held, gated(true)), "False", "holdfast release"},
 		{"a review forbids an apply", seen(held, func(s *Seen) { s.Binding.InReview = "#7" }), "False", "holdfast release"},
+		{"and does so beside another problem", seen(held, obstacle, gated(true)), "False", "holdfast release"},
 	} {
 		row.seen.GitmirrorAbsent = true
 		got := presence.Absence(Decide(row.seen).Status)
 		if got == nil || got.Status != row.ready || !strings.Contains(got.Message, row.says) {
 			t.Errorf("%s: %+v", row.rule, got)
+		} else if strings.Contains(got.Message, ". ") {
+			t.Errorf("%s: no room is left for the remedy of another problem: %s", row.rule, got.Message)
 		}
 	}
 }

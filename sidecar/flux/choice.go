@@ -80,7 +80,7 @@ func (s State) offeredHold() choice {
 	case s.Seen.Trigger.Spec.Hold != v1alpha1.HoldLocal:
 		return choice{hold: v1alpha1.HoldStored}
 	case isReported && !provider.Status.FluxLocalHold:
-		return choice{v1alpha1.HoldStored, "the install has no local holds. They need the chart's value flux.localHold, a fence.mode other than Deny, and Flux in the cluster of Holdfast"}
+		return choice{v1alpha1.HoldStored, "the install has no local holds, which need the chart's value flux.localHold, a fence.mode other than Deny, and Flux in the cluster of Holdfast"}
 	case proxy == ProxyMissing:
 		return choice{v1alpha1.HoldStored, "kustomize-controller does not reach the API server through Holdfast's proxy; holdfast doctor checks its pod"}
 	case !isReported, proxy == ProxyUnproven:
