@@ -3,8 +3,6 @@ package why
 import (
 	"cmp"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/capture"
 	"github.com/holdfast-gitops/holdfast/internal/render"
@@ -29,9 +27,9 @@ const (
 	Collecting          Code = editstate.Collecting        // the search for values, the commit window or the push is under way
 	PushBlocked         Code = editstate.PushBlocked       // edits wait until a user removes an obstacle
 	EditsNotPushed      Code = "EditsNotPushed"            // an apply has not skipped an edit that waits
-	EditDropped         Code = "EditDropped"               // the branch has lost the commit of an edit, and its content
-	PullRequestOpen     Code = "PullRequestOpen"           // only a review branch has the edit
-	PullRequestClosed   Code = "PullRequestClosed"         // the request was closed or merged without the edit, or its branch was deleted
+	EditDropped         Code = editstate.EditDropped       // the branch has lost the commit of an edit, and its content
+	PullRequestOpen     Code = editstate.PullRequestOpen   // only a review branch has the edit
+	PullRequestClosed   Code = editstate.PullRequestClosed // the request was closed or merged without the edit, or its branch was deleted
 	WaitingForReview    Code = "WaitingForReview"          // the applier of the object waits for a pull request
 	EditSuperseded      Code = "EditSuperseded"            // a later push has set a field that was in review
 	IgnoredField        Code = "IgnoredField"              // the Application does not compare some fields with Git
@@ -122,11 +120,6 @@ func (c Code) because(message string) *Reason {
 // reasonFor returns a cause as it is printed.
 func reasonFor(c editstate.Cause) *Reason {
 	return &Reason{Code: Code(c.Code), Message: c.Message, Remedy: cmp.Or(c.Remedy, remedies[Code(c.Code)])}
-}
-
-// causing returns a reason as the cause of a state. author and since belong to the edit.
-func (r Reason) causing(state editstate.State, author string, since *metav1.Time) *editstate.Cause {
-	return &editstate.Cause{State: state, Code: string(r.Code), Message: r.Message, Remedy: r.Remedy, Author: author, Since: since}
 }
 
 // inState returns a reason in the words of a state.

@@ -234,15 +234,15 @@ func (q Question) reportedBy(m Mirror) Finding {
 func (q Question) knownOf(m Mirror, f Finding, request *v1alpha1.PullRequest) editstate.Known {
 	known := editstate.Known{Trigger: m.Trigger}
 	if authors, since := q.inReview(request, f.Edits); since != nil {
-		known.InReview = openReason(request).causing(editstate.InReview, strings.Join(authors, ", "), since)
-		known.InReview.Message += status.UndoneInReview(m.Target.Status).Of(q.Object).Remark()
+		known.InReview = editstate.In(m.Target).InReview(q.Object, request)
+		known.InReview.Author, known.InReview.Since = strings.Join(authors, ", "), since
 	}
 	if missed := m.Target.Status.MissedEditOf(q.Object); missed != nil {
-		state, reason := explainMissed(missed, m)
-		known.Missed = reason.causing(state, missed.Author, &missed.At)
+		account := capture.AccountOf(missed.Author)
+		known.Missed = editstate.Missed(*missed, account, HowToAddEditor(m.Target, m.applier(), account))
 	}
 	if lost := lostEdit(f.History); lost != nil {
-		known.Lost = lostReason(lost).causing(editstate.State(lost.State), lost.Author, &lost.At)
+		known.Lost = editstate.Lost(v1alpha1.CommittedEdit{State: lost.State, Author: lost.Author, Commit: lost.Commit, At: lost.At, Review: lost.Review})
 	}
 	if len(f.History) > 0 {
 		known.ChangedAt = &f.History[0].At

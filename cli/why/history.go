@@ -1,8 +1,6 @@
 package why
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -51,19 +49,21 @@ func pushed(c v1alpha1.PushedChange) Change {
 	return change
 }
 
-// lostCodes has the states of an edit that are also a State of its object.
-var lostCodes = map[v1alpha1.EditState]Code{v1alpha1.EditNotMerged: PullRequestClosed, v1alpha1.EditDropped: EditDropped}
+// isLost reports whether the change is an edit that was not merged, or that the branch has dropped.
+func (c Change) isLost() bool {
+	return c.State == v1alpha1.EditNotMerged || c.State == v1alpha1.EditDropped
+}
 
-// lostEdit returns the newest edit with a state of lostCodes, unless Git has got another edit of the object since the loss, or a push
+// lostEdit returns the newest lost edit, unless Git has got another edit of the object since the loss, or a push
 // of the same fields; or nil. After a push of other fields, the lost edit can still be live.
 func lostEdit(history []Change) *Change {
 	for i, lost := range history {
-		if lostCodes[lost.State] == "" {
+		if !lost.isLost() {
 			continue
 		}
 		newer := slices.DeleteFunc(slices.Clone(history[:i]), func(c Change) bool {
 			pushesOtherFields := c.Source == FromPush && !c.mayOverlap(lost)
-			return lostCodes[c.State] != "" || pushesOtherFields
+			return c.isLost() || pushesOtherFields
 		})
 		if !changedSinceLoss(lost, newer) {
 			return &history[i]
@@ -93,16 +93,6 @@ func (c Change) mergedIn() string {
 		return ""
 	}
 	return c.Review.MergedIn
-}
-
-// lostReason says which edit the branch lacks, and why.
-func lostReason(edit *Change) *Reason {
-	reason := lostCodes[edit.State].inState(edit.State)
-	reason.Message += fmt.Sprintf(" of %s in commit %.10s", cmp.Or(edit.Author, "an unknown user"), edit.Commit)
-	if review := edit.Review; review != nil {
-		reason.Message += "; see " + v1alpha1.PullRequest{Branch: review.Branch, URL: review.URL}.String()
-	}
-	return reason
 }
 
 // noteTrouble adds a note if the newest edit needs a user. addRelease knows more of a failed upgrade, and notes that.

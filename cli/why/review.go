@@ -10,7 +10,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/render"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // requestIn returns the open pull request with edits of the object, or nil. Both lists of the status are bounded, and only edits
@@ -80,20 +79,6 @@ func (q Question) inReview(request *v1alpha1.PullRequest, edits []Edit) (authors
 	authors = slices.DeleteFunc(authors, func(author string) bool { return author == "" })
 	slices.Sort(authors)
 	return slices.Compact(authors), since
-}
-
-func openReason(request *v1alpha1.PullRequest) *Reason {
-	reason := PullRequestOpen.because("the edit is in review, in " + request.String())
-	if !request.ClosedAt.IsZero() {
-		reason = PullRequestClosed.because("the edit stays live only for the grace period of " + request.String())
-	}
-	if status.Deletes(request.Objects) {
-		reason.Message += "; " + status.DeletionWaits
-	}
-	if request.Message != "" {
-		reason.Remedy = request.Message
-	}
-	return reason
 }
 
 // reviewNotes says for which request the object's applier waits, and which of its edits a later push has taken out of a request.

@@ -36,9 +36,12 @@ const (
 const (
 	BeforeTheHold     = "BeforeTheHold"
 	Collecting        = "Collecting"
+	EditDropped       = "EditDropped"
 	GitTargetNotReady = "GitTargetNotReady"
 	ListCut           = "ListCut"
 	NotReported       = "NotReported"
+	PullRequestClosed = "PullRequestClosed"
+	PullRequestOpen   = "PullRequestOpen"
 	PushBlocked       = "PushBlocked"
 )
 
