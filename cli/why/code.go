@@ -11,7 +11,7 @@ import (
 )
 
 // Code says to programs why an edit is not in Git. It is one of the constants below, a capture.Skip, the code of a refusal,
-// or "Edit" and a state that needs a user.
+// or "Edit" and the state of an edit that needs a user or is not live.
 type Code string
 
 // Codes that only this package gives.

@@ -95,15 +95,21 @@ func (c Change) mergedIn() string {
 	return c.Review.MergedIn
 }
 
-// noteTrouble adds a note if the newest edit needs a user. addRelease knows more of a failed upgrade, and notes that.
+// noteTrouble adds a note if the newest edit needs a user, or is not live. addRelease knows more of a failed upgrade, and notes that.
 func (f *Finding) noteTrouble() {
 	if len(f.Edits) == 0 {
 		return
 	}
 	state := f.Edits[0].State
-	if editstate.For(state).Stage == editstate.Troubled && state != v1alpha1.EditUpgradeFailed {
+	needsUser := editstate.For(state).Stage == editstate.Troubled && state != v1alpha1.EditUpgradeFailed
+	if needsUser || f.isUndoneByApply() {
 		f.Notes = append(f.Notes, *Code("Edit" + state).inState(state))
 	}
+}
+
+// isUndoneByApply reports whether Git has the newest edit, and an apply has given its field another value.
+func (f Finding) isUndoneByApply() bool {
+	return len(f.Edits) > 0 && (f.Edits[0].State == v1alpha1.EditOvertaken || f.Edits[0].State == v1alpha1.EditOverridden)
 }
 
 // endsInLiveEdit reports whether the newest change of the object is a live edit: pushed to the branch, on its way, or refused.

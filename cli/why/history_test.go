@@ -52,6 +52,7 @@ func TestTheHistoryHasEditsAndPushesInOneList(t *testing.T) {
 		{"but for the edit before", []string{undoing, undone, entry("e1", 10, "")}, nil, "", "edit:u[] edit:e2[] edit:e1[]", "Mirrored", undo},
 		{"a reverted edit has no undo", []string{entry("e1", 10, "state: Reverted")}, nil, "", "edit:e1[]", "Mirrored", ""},
 		{"a state that needs a user is noted", []string{entry("e1", 10, "state: Overridden")}, nil, "", "edit:e1[]", "Mirrored note:EditOverridden", undo},
+		{"so is an edit that an older commit has undone", []string{entry("e1", 10, "state: Overtaken")}, nil, "", "edit:e1[]", "Mirrored note:EditOvertaken", undo},
 		{"a merge may lack an edit", []string{leftOut}, nil, "", "edit:e1[]", notMerged, ""},
 		{"and have the reviewer's value", []string{leftOut}, []string{merge, entry("p1", 20, "")}, "", "push:m[] push:p1[] edit:e1[]", notMerged, ""},
 		{"also if a later commit stands for it", []string{leftOut}, []string{entry("p1", 20, "")}, "", "push:p1[] edit:e1[]", notMerged, ""},

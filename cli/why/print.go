@@ -25,9 +25,11 @@ func printAnswer(out io.Writer, a Answer) {
 	}
 }
 
-// headingOf returns the state of a finding, and for how long a refused edit stays.
+// headingOf returns the state of a finding, and whether or for how long its edit is live.
 func headingOf(f Finding) string {
 	switch {
+	case f.State == editstate.Mirrored && f.isUndoneByApply():
+		return string(f.State) + ", but an apply has undone the edit"
 	case f.StaysUntil == nil && f.Dismissed:
 		return string(f.State) + ", and dismissed by its author"
 	case f.StaysUntil == nil:

@@ -38,3 +38,16 @@ func TestTheHistorySaysHowFarAChangeHasGot(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHeadingSaysIfTheNewestEditIsInGitButNotLive(t *testing.T) {
+	for state, want := range map[string]string{
+		"Overtaken":  "Mirrored, but an apply has undone the edit",
+		"Overridden": "Mirrored, but an apply has undone the edit",
+		"Applied":    "Mirrored",
+	} {
+		m := mirror(t, "committed: ["+entry("e2", 20, "state: "+state)+", "+entry("e1", 10, "state: Overtaken")+"], "+inGit)
+		if got := headingOf(Explain(question(t, byFlux), []Mirror{m}).Findings[0]); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}
