@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -67,19 +66,11 @@ func addWatchedChanges(a *policy.Adoption, watched []v1alpha1.WatchedEdit) {
 			i, a.Changed = len(a.Changed), append(a.Changed, policy.Changed{Object: name})
 		}
 		for _, field := range edit.Fields {
-			if !hasField(a.Changed[i].Fields, field) {
+			if !object.FieldNames(a.Changed[i].Fields).Overlaps(field) {
 				a.Changed[i].Fields = append(a.Changed[i].Fields, field)
 			}
 		}
 	}
-}
-
-// hasField reports whether names has a field, a part of it, or a field around it.
-func hasField(names []string, field string) bool {
-	isInside := func(inner, outer string) bool {
-		return strings.HasPrefix(inner, outer+".") || strings.HasPrefix(inner, outer+"[")
-	}
-	return slices.ContainsFunc(names, func(name string) bool { return name == field || isInside(name, field) || isInside(field, name) })
 }
 
 func findLiveChanges(ctx context.Context, c client.Client, a *policy.Adoption) {

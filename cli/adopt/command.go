@@ -312,7 +312,7 @@ func (f *adoptFlags) run(cmd *cobra.Command, c *command.Cluster, s survey.Select
 	case f.Export:
 		err = exportDrafts(cmd, adopter, drafts)
 	case f.DryRun:
-		if adopter.LacksKinds() {
+		if connect.LacksHoldfast(reach) {
 			command.PrintLine(cmd.ErrOrStderr(), "Holdfast is not installed yet; holdfast install does that. Until then, its rights and grants cannot be checked.")
 		}
 		command.PrintLine(cmd.ErrOrStderr(), "Nothing was changed. A dry run does not check that a credential may push.")

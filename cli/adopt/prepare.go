@@ -11,12 +11,12 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/cli/connect"
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/app"
 	"github.com/holdfast-gitops/holdfast/internal/object"
@@ -64,12 +64,6 @@ func (r Adopter) prepare(ctx context.Context, appliers []app.Applier) ([]*policy
 		a.NoteAccess(granted)
 	}
 	return all, nil
-}
-
-// LacksKinds reports whether the cluster lacks the kinds of Holdfast, as it does before the install.
-func (r Adopter) LacksKinds() bool {
-	_, err := r.Client.RESTMapper().RESTMapping(v1alpha1.GroupVersion.WithKind("KubeProvider").GroupKind(), v1alpha1.GroupVersion.Version)
-	return meta.IsNoMatchError(err)
 }
 
 // joinGrants adds the RoleBindings for the Secrets of all apps of a policy to the remedy of a missing loan, so that one command gives both.
@@ -122,7 +116,7 @@ const holderRenewsWithin = 15 * time.Second
 
 // checkHolder ends all adoptions if no holder runs in the cluster. If the user may not list Leases, the status of the policy says it.
 func (r Adopter) checkHolder(ctx context.Context, all []*policy.Adoption) error {
-	if len(all) == 0 || r.Watches() || r.LacksKinds() {
+	if len(all) == 0 || r.Watches() || connect.LacksHoldfast(r.Client) {
 		return nil
 	}
 	if gitmirrors := access.Gitmirrors(ctx, r.Client); len(gitmirrors) == 1 && gitmirrors[0].OnlyWatches() {

@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/holdfast-gitops/holdfast/internal/inject"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
@@ -59,7 +60,7 @@ func (p *Program) witnessDown(name string) *remedy.Problem {
 			Mend("wait for the next pod. If its node is lost, delete the Node, because Kubernetes starts none before that", kubectl+" get pod "+name+" -o wide")
 	case i < 0:
 		return remedy.Problemf(down, name, "does not exist").Mend("correct what the Events name", kubectl+" describe "+p.Ref())
-	case !remedy.IsReady(p.Pods[i]):
+	case !inject.IsReady(p.Pods[i]):
 		return remedy.Problemf(down, name, "is not ready"+whyNotReady(p.Pods[i:i+1], "gitmirror")).
 			Mend("correct what its Events or its log name", kubectl+" describe pod "+name, kubectl+" logs "+name)
 	}

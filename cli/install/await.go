@@ -15,6 +15,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
+	"github.com/holdfast-gitops/holdfast/internal/inject"
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
@@ -106,7 +107,7 @@ func checkReady(pods ...corev1.Pod) error {
 		switch {
 		case pod.DeletionTimestamp != nil:
 			return fmt.Errorf("pod %s/%s is stopping", pod.Namespace, pod.Name)
-		case !remedy.IsReady(pod):
+		case !inject.IsReady(pod):
 			return notReady(pod)
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/inject"
 	"github.com/holdfast-gitops/holdfast/internal/object/writers"
-	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // setLabel sets the label for injection. An empty value removes it.
@@ -96,7 +95,7 @@ func (c *Cluster) replacePods(ctx context.Context, of controller, stamp string, 
 // deleteStuck deletes the outdated pods of a StatefulSet that have a holder and are not ready. Its rollout would wait for them for ever.
 func (c *Cluster) deleteStuck(ctx context.Context, of controller, pods []corev1.Pod, outdated func(corev1.Pod) bool) error {
 	for _, pod := range pods {
-		stuck := of.Kind == "statefulset" && inject.HasHolder(pod) && !remedy.IsReady(pod) && pod.DeletionTimestamp == nil
+		stuck := of.Kind == "statefulset" && inject.HasHolder(pod) && !inject.IsReady(pod) && pod.DeletionTimestamp == nil
 		if !stuck || !outdated(pod) {
 			continue
 		}

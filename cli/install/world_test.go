@@ -29,7 +29,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/helm/releases"
 	"github.com/holdfast-gitops/holdfast/internal/inject"
-	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // world is a cluster in memory, in which a step can be made to fail. It also stands for Helm, the injector and the node.
@@ -156,7 +155,7 @@ func (w *world) rollOut() {
 		switch {
 		case len(c.pods) == 0:
 			must(w.t, w.client.Create(w.t.Context(), c.newPod()))
-		case remedy.IsReady(c.pods[0]) && c.pods[0].Annotations[restartedAt] != c.Template.Annotations[restartedAt]:
+		case inject.IsReady(c.pods[0]) && c.pods[0].Annotations[restartedAt] != c.Template.Annotations[restartedAt]:
 			must(w.t, w.client.Delete(w.t.Context(), &c.pods[0]))
 		}
 	}
@@ -170,7 +169,7 @@ func (w *world) state() string {
 	pods, err := w.pods(w.t.Context(), c.Namespace, &client.ListOptions{})
 	must(w.t, err)
 	for _, pod := range pods {
-		text += fmt.Sprintf(", holder %q, ready %t", inject.HolderImage(pod), remedy.IsReady(pod))
+		text += fmt.Sprintf(", holder %q, ready %t", inject.HolderImage(pod), inject.IsReady(pod))
 	}
 	return text + ", restarted " + c.Template.Annotations[restartedAt]
 }

@@ -79,7 +79,7 @@ func nextFallback(siblings []*corev1.Pod, outages map[types.UID]outage) *corev1.
 		// Example: the new pod of a rollout cannot pull its image. The old pod still deploys, and a pod without a holder would end it.
 		// The pods of a StatefulSet are shards, so none deploys for another.
 		isShard := metav1.GetControllerOf(pod).Kind == "StatefulSet"
-		isHarmless := !isShard && pod.Status.Phase == corev1.PodPending && slices.ContainsFunc(siblings, isReady)
+		isHarmless := !isShard && pod.Status.Phase == corev1.PodPending && slices.ContainsFunc(siblings, func(pod *corev1.Pod) bool { return inject.IsReady(*pod) })
 		if outages[pod.UID].isTooLong() && !isHarmless {
 			return pod
 		}

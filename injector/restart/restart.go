@@ -109,17 +109,11 @@ func isGone(pod *corev1.Pod, now time.Time) bool {
 
 // isBeingReplaced reports whether a pod shows a rollout or an eviction that has not ended: it stops, or it starts with a holder.
 func isBeingReplaced(pod *corev1.Pod) bool {
-	isStarting := inject.HasHolder(*pod) && !isReady(pod)
+	isStarting := inject.HasHolder(*pod) && !inject.IsReady(*pod)
 	return isStopping(pod) || isStarting
 }
 
 func isStopping(pod *corev1.Pod) bool { return pod.DeletionTimestamp != nil }
-
-func isReady(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
-}
 
 // replace evicts a pod that lacks a holder or a proxy, or writes an Event that says why not. replicas is the number of pods of its workload.
 func (r *restarter) replace(ctx context.Context, pod *corev1.Pod, replicas int, now time.Time) error {

@@ -1,7 +1,6 @@
 package app
 
 import (
-	"encoding/json"
 	"path"
 	"regexp"
 	"slices"
@@ -58,11 +57,11 @@ func (a Applier) OverlayLines() []string {
 // The file is named after the Application, because several services in one cluster may share the chart.
 func (a Applier) NoValuesOfCluster() *leftout.Cause {
 	chart := a.Layout.Charts[0]
-	files, name := valueFilesOf(chart), "APPLICATION"
+	files, name := chart.ValueFiles(), "APPLICATION"
 	source, isTemplate := a.inTemplate(func(s argocd.Source) bool { return s.RepoURL == chart.RepoURL && ChartName(&s) == ChartName(&chart) })
-	isTemplate = isTemplate && len(valueFilesOf(source)) == len(files) // a templatePatch may have added some
+	isTemplate = isTemplate && len(source.ValueFiles()) == len(files) // a templatePatch may have added some
 	if isTemplate {
-		files, name = valueFilesOf(source), a.Set.Template.Name
+		files, name = source.ValueFiles(), a.Set.Template.Name
 	}
 	var folder string
 	if len(files) > 0 {
@@ -77,15 +76,6 @@ func (a Applier) NoValuesOfCluster() *leftout.Cause {
 	return &leftout.Cause{Code: leftout.NoValuesOfCluster, Cluster: a.Remote.Name, Names: a.Layout.Fileless, Lines: []string{
 		a.whereToPaste(isTemplate), "helm: {ignoreMissingValueFiles: true, valueFiles: [" + strings.Join(entries, ", ") + "]}",
 	}}
-}
-
-// valueFilesOf returns helm.valueFiles as it is written.
-func valueFilesOf(source argocd.Source) []string {
-	var helm argocd.Helm
-	if source.Helm == nil || json.Unmarshal(source.Helm.Raw, &helm) != nil {
-		return nil
-	}
-	return helm.ValueFiles
 }
 
 var variable = regexp.MustCompile(`{{.*?}}`)

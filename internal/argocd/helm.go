@@ -140,7 +140,7 @@ func (a *Application) ValueFilesOf(source *Source) []string {
 // ValueFilesAt returns the paths of those valueFiles of a source that are at a place.
 func (a *Application) ValueFilesAt(source *Source, at Place) (files []string) {
 	environment := a.EnvironmentOf(source)
-	for _, entry := range source.valueFiles() {
+	for _, entry := range source.ValueFiles() {
 		if file, place := environment.Locate(entry); place == at {
 			files = append(files, file)
 		}
@@ -148,8 +148,8 @@ func (a *Application) ValueFilesAt(source *Source, at Place) (files []string) {
 	return files
 }
 
-// valueFiles returns the entries of helm.valueFiles. It returns nil if the field helm cannot be read.
-func (s *Source) valueFiles() []string {
+// ValueFiles returns the entries of helm.valueFiles. It returns nil if the field helm cannot be read.
+func (s *Source) ValueFiles() []string {
 	var helm Helm
 	if s.Helm == nil || json.Unmarshal(s.Helm.Raw, &helm) != nil {
 		return nil

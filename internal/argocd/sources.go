@@ -48,7 +48,7 @@ func (a *Application) valuesOfGitChart() *Source {
 		if !chart.isChartInGit() {
 			continue
 		}
-		for _, entry := range slices.Backward(chart.valueFiles()) {
+		for _, entry := range slices.Backward(chart.ValueFiles()) {
 			ref, _, _ := strings.Cut(entry, "/")
 			for _, other := range a.Spec.Sources {
 				if other.Ref != "" && ref == "$"+other.Ref && other.InGit() && !isSameRepository(other.RepoURL, chart.RepoURL) {

@@ -1,13 +1,12 @@
 package binding
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Most pushes leave most apps of a branch untouched. gitmirror says so once, in status.skips of the GitProvider, in place of a request
@@ -28,8 +27,7 @@ func SkipKey(t v1alpha1.Trigger) string {
 	if answer.Outcome != v1alpha1.OutcomeSucceeded && answer.Outcome != v1alpha1.OutcomeCurrent {
 		return ""
 	}
-	sum := sha256.Sum256([]byte(string(t.GetUID()) + "/" + request.ID))
-	return hex.EncodeToString(sum[:8])
+	return status.RequestDigest(t.GetUID(), request.ID)
 }
 
 // SkipsFor returns the entries that may speak for a trigger: those for the branch and the GitProvider of a GitTarget that names it.

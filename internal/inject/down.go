@@ -45,3 +45,10 @@ func whyDown(pod *corev1.Pod, containers ...string) string {
 	}
 	return ""
 }
+
+// IsReady reports whether a pod has the condition Ready.
+func IsReady(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}

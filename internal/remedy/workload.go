@@ -1,8 +1,6 @@
 package remedy
 
 import (
-	"slices"
-
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
@@ -27,11 +25,4 @@ func (w *Workload) OnlyWatches() bool { return w.Labels["holdfast.dev/watch-only
 func CannotHold() *Problem {
 	return Problemf("this install only watches, so nothing can be held").
 		Mend("add the injector and the holder, which restarts the controller of Flux or Argo CD", "holdfast install")
-}
-
-// IsReady reports whether a pod has the condition Ready.
-func IsReady(pod corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
-	})
 }

@@ -30,18 +30,13 @@ func UndoneInReview(st v1alpha1.GitTargetStatus) (undone UndoneEdits) {
 		}
 		fields := object.PathsOf(listed.NotLive).Names()
 		for _, edit := range st.Committed {
-			if edit.InReview() && edit.Object == listed.ObjectReference && mayHaveField(edit, fields) {
+			isOfObject := edit.InReview() && edit.Object == listed.ObjectReference
+			if isOfObject && object.MayOverlap(edit.ChangedFields(), v1alpha1.ChangedFields{Fields: fields}) {
 				undone = append(undone, UndoneEdit{Branch: edit.Review.Branch, Object: edit.Object, Fields: fields})
 			}
 		}
 	}
 	return undone
-}
-
-// mayHaveField reports whether an edit has changed one of the fields, or the status does not name all its fields.
-func mayHaveField(edit v1alpha1.CommittedEdit, fields object.FieldNames) bool {
-	changed := edit.ChangedFields()
-	return len(changed.Fields) == 0 || changed.MoreFields > 0 || slices.ContainsFunc(changed.Fields, fields.Overlaps)
 }
 
 // On returns the edits of one pull request.

@@ -72,8 +72,11 @@ func KindArgument(o v1alpha1.ObjectReference) string {
 }
 
 // DeleteCommand returns the command that deletes a live object.
-func DeleteCommand(o v1alpha1.ObjectReference) string {
-	command := fmt.Sprintf("kubectl delete %s %s", text.ShellWord(KindArgument(o)), text.ShellWord(o.Name))
+func DeleteCommand(o v1alpha1.ObjectReference) string { return Kubectl("delete", o) }
+
+// Kubectl returns the beginning of a command for one object, with its names quoted for a shell.
+func Kubectl(verb string, o v1alpha1.ObjectReference) string {
+	command := fmt.Sprintf("kubectl %s %s %s", verb, text.ShellWord(KindArgument(o)), text.ShellWord(o.Name))
 	if o.Namespace != "" {
 		command += " -n " + text.ShellWord(o.Namespace)
 	}

@@ -16,18 +16,19 @@ func ManualID(trigger types.UID, value string) string {
 	if value == "" {
 		return ""
 	}
-	return "manual-" + requestDigest(trigger, value)
+	return "manual-" + RequestDigest(trigger, value)
 }
 
 // ReconcileID returns the id of a user's request on an applier. value differs for each request.
 func ReconcileID(applier types.UID, value string) string {
-	return reconcilePrefix + requestDigest(applier, value)
+	return reconcilePrefix + RequestDigest(applier, value)
 }
 
 // IsReconcileID reports whether ReconcileID has made the id.
 func IsReconcileID(id string) bool { return strings.HasPrefix(id, reconcilePrefix) }
 
-func requestDigest(object types.UID, value string) string {
+// RequestDigest returns 16 hex digits that stand for one request to an object.
+func RequestDigest(object types.UID, value string) string {
 	sum := sha256.Sum256([]byte(string(object) + "/" + value))
 	return hex.EncodeToString(sum[:8])
 }

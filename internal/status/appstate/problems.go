@@ -156,9 +156,8 @@ func (a *App) addProblemOfPolicy(policies []v1alpha1.HoldPolicy, applier v1alpha
 // addProblemsOfGates adds a protected kind that the cluster lacks. Applies go on, so the trigger does not report it.
 func (a *App) addProblemsOfGates(gates []v1alpha1.GitOpsSource, t v1alpha1.Trigger) {
 	for _, gate := range gates {
-		ref, ready := gate.Spec.ApplyTriggerRef, status.Get(gate.Status.Conditions, v1alpha1.ConditionReady)
-		isOwn := ref != nil && gate.Namespace == t.GetNamespace() && ref.Name == t.GetName() && ref.Kind == v1alpha1.KindOf(t)
-		if isOwn && ready != nil && ready.Reason == string(v1alpha1.ReasonUnknownKind) {
+		ready := status.Get(gate.Status.Conditions, v1alpha1.ConditionReady)
+		if gate.Gates(t) && ready != nil && ready.Reason == string(v1alpha1.ReasonUnknownKind) {
 			message := "GitOpsSource " + gate.Name + " says: " + ready.Message
 			a.Problems = append(a.Problems, Problem{Reason: v1alpha1.ReasonUnknownKind, Message: message, NeedsUser: true})
 		}

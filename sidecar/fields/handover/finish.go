@@ -87,7 +87,7 @@ func (r Run) upgrade(ctx context.Context, record v1alpha1.HandOver, name v1alpha
 		forced := release.Live.DeepCopy()
 		request := labels.Set{meta.ReconcileRequestAnnotation: token, meta.ForceRequestAnnotation: token}
 		forced.SetAnnotations(labels.Merge(forced.GetAnnotations(), request))
-		return patch(ctx, release, release.Live.Object, forced.Object, fieldManager)
+		return Patch(ctx, release, release.Live.Object, forced.Object, fieldManager)
 	})
 	if succeeded(err) {
 		return message, nil

@@ -150,7 +150,7 @@ func removesAdditions(found *fieldclient.Object, edited transfer.Edited) bool {
 // WriteAsApplier changes an object from before to after, so that gitmirror sees no edit. It requires the resourceVersion of before.
 func WriteAsApplier(ctx context.Context, found *fieldclient.Object, before, after map[string]any) error {
 	sign(after, found.Manager, time.Now())
-	return patch(ctx, found, before, after, found.Manager)
+	return Patch(ctx, found, before, after, found.Manager)
 }
 
 // write uses the applier's field manager, so that gitmirror sees no edit. But gitmirror takes a last-applied annotation of that
@@ -178,7 +178,7 @@ func write(ctx context.Context, found *fieldclient.Object, edited transfer.Edite
 	if !sameContent(edited.Live, wanted) {
 		sign(wanted, found.Manager, time.Now())
 	}
-	return patch(ctx, found, edited.Live, wanted, manager)
+	return Patch(ctx, found, edited.Live, wanted, manager)
 }
 
 // sign renews the time of a manager's entries. The API server does not do that for a removal, so gitmirror would see no writer.
@@ -196,8 +196,8 @@ func sign(obj map[string]any, manager string, now time.Time) {
 	}
 }
 
-// patch sends the difference, if there is one. It requires the resourceVersion that was read.
-func patch(ctx context.Context, found *fieldclient.Object, before, after map[string]any, manager string) error {
+// Patch sends the difference, if there is one. It requires the resourceVersion that was read.
+func Patch(ctx context.Context, found *fieldclient.Object, before, after map[string]any, manager string) error {
 	if reflect.DeepEqual(before, after) {
 		return nil
 	}

@@ -33,14 +33,6 @@ func cause(err error) string {
 	return "the request to the API server has failed"
 }
 
-func kubectl(verb string, o v1alpha1.ObjectReference) string {
-	command := fmt.Sprintf("kubectl %s %s %s", verb, text.ShellWord(status.KindArgument(o)), text.ShellWord(o.Name))
-	if o.Namespace != "" {
-		command += " -n " + text.ShellWord(o.Namespace)
-	}
-	return command
-}
-
 // fieldsStay is for an object that was not handed over. live is nil if it could not be read.
 func fieldsStay(o v1alpha1.HandedObject, live map[string]any, why string) string {
 	if len(o.Fields) == 0 {
@@ -48,10 +40,10 @@ func fieldsStay(o v1alpha1.HandedObject, live map[string]any, why string) string
 			gate.Name(o.ObjectReference), why)
 	}
 	paths := object.PathsOf(o.Fields).Names()
-	command := kubectl("edit", o.ObjectReference)
+	command := status.Kubectl("edit", o.ObjectReference)
 	removal := removalPatch(o.Fields, live)
 	if removal != "" && len(removal) <= maxPatch {
-		command = kubectl("patch", o.ObjectReference) + " --type=json -p " + text.ShellWord(removal)
+		command = status.Kubectl("patch", o.ObjectReference) + " --type=json -p " + text.ShellWord(removal)
 	}
 	return fmt.Sprintf("edited fields of %s (%.150s) did not get Flux or Argo CD as their field manager: %s. If they stay live although Git lacks them, run: %s",
 		gate.Name(o.ObjectReference), strings.Join(paths, ", "), why, command)
@@ -97,7 +89,7 @@ func objectStays(o v1alpha1.ObjectReference, why string) string {
 func upgradeCommand(release v1alpha1.NamespacedReference) string {
 	o := v1alpha1.ObjectReference{Group: "helm.toolkit.fluxcd.io", Kind: "HelmRelease", Namespace: release.Namespace, Name: release.Name}
 	return fmt.Sprintf("now=$(date +%%s); %s --overwrite %s=$now %s=$now",
-		kubectl("annotate", o), meta.ReconcileRequestAnnotation, meta.ForceRequestAnnotation)
+		status.Kubectl("annotate", o), meta.ReconcileRequestAnnotation, meta.ForceRequestAnnotation)
 }
 
 func notUpgraded(release v1alpha1.NamespacedReference, why string) string {
@@ -112,5 +104,5 @@ func untilResumed(release v1alpha1.NamespacedReference) string {
 
 func portStays(service v1alpha1.ObjectReference, release v1alpha1.NamespacedReference) string {
 	return notUpgraded(release, fmt.Sprintf("a client-side upgrade cannot replace the only port of %s. First set the old port with: %s",
-		gate.Name(service), kubectl("edit", service)))
+		gate.Name(service), status.Kubectl("edit", service)))
 }

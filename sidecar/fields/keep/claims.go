@@ -21,6 +21,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	fieldclient "github.com/holdfast-gitops/holdfast/sidecar/fields/client"
+	"github.com/holdfast-gitops/holdfast/sidecar/fields/handover"
 )
 
 const (
@@ -154,16 +155,7 @@ func (c *claims) patch(ctx context.Context, i int) error {
 		return nil
 	}
 	c.changed.Store(true)
-	return patchTo(ctx, found, wanted)
-}
-
-// patchTo changes an object, unless it has changed since it was read.
-func patchTo(ctx context.Context, found *fieldclient.Object, wanted *unstructured.Unstructured) error {
-	data, err := client.MergeFromWithOptions(found.Live, client.MergeFromWithOptimisticLock{}).Data(wanted)
-	if err != nil {
-		return err
-	}
-	return found.Client.Patch(ctx, found.Metadata(), client.RawPatch(types.MergePatchType, data), client.FieldOwner(v1alpha1.KeepingFieldManager))
+	return handover.Patch(ctx, found, found.Live.Object, wanted.Object, v1alpha1.KeepingFieldManager)
 }
 
 // giveUpDenied stops trying the objects that the holder may not write. It returns those of them that may have a claim left.

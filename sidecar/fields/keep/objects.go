@@ -64,6 +64,18 @@ func each(ctx context.Context, count int, step func(ctx context.Context, i int))
 	running.Wait()
 }
 
+// tryEach tries a change for each object. It returns the first error that a later pass may not have.
+func tryEach[T any](ctx context.Context, objects []T, change func(context.Context, T) error) error {
+	errs := make([]error, len(objects))
+	each(ctx, len(objects), func(ctx context.Context, i int) {
+		err := try(ctx, func() error { return change(ctx, objects[i]) })
+		if !errors.Is(err, fieldclient.ErrGone) && !fieldclient.IsDenial(err) {
+			errs[i] = client.IgnoreNotFound(err)
+		}
+	})
+	return cmp.Or(errs...)
+}
+
 // try repeats a request after an error that may pass.
 func try(ctx context.Context, request func() error) error {
 	var err error // retry.OnError returns nil if the first error is that of a context

@@ -6,12 +6,11 @@ import (
 	"errors"
 	"slices"
 
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	fieldclient "github.com/holdfast-gitops/holdfast/sidecar/fields/client"
+	"github.com/holdfast-gitops/holdfast/sidecar/fields/handover"
 )
 
 var errSyncKeepsReplicas = errors.New("wait for the end of a sync that keeps the replicas")
@@ -25,14 +24,7 @@ func forgetReplicas(ctx context.Context, finder fieldclient.Finder, app *argocd.
 	if sync != nil && slices.Contains(sync.SyncOptions, argocd.RespectIgnoreDifferences) {
 		return errSyncKeepsReplicas
 	}
-	errs := make([]error, len(scaled))
-	each(ctx, len(scaled), func(ctx context.Context, i int) {
-		err := try(ctx, func() error { return forgetReplicasOf(ctx, finder, scaled[i]) })
-		if !errors.Is(err, fieldclient.ErrGone) && !fieldclient.IsDenial(err) {
-			errs[i] = client.IgnoreNotFound(err)
-		}
-	})
-	return cmp.Or(errs...)
+	return tryEach(ctx, scaled, func(ctx context.Context, o v1alpha1.ObjectReference) error { return forgetReplicasOf(ctx, finder, o) })
 }
 
 func forgetReplicasOf(ctx context.Context, finder fieldclient.Finder, o v1alpha1.ObjectReference) error {
@@ -44,5 +36,5 @@ func forgetReplicasOf(ctx context.Context, finder fieldclient.Finder, o v1alpha1
 	if !keep.ForgetReplicas(wanted.Object) {
 		return nil
 	}
-	return patchTo(ctx, found, wanted)
+	return handover.Patch(ctx, found, found.Live.Object, wanted.Object, v1alpha1.KeepingFieldManager)
 }

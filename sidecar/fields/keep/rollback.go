@@ -1,13 +1,9 @@
 package keep
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/argocd"
@@ -30,19 +26,13 @@ func (k *Keeper) finishRollback(ctx context.Context, t v1alpha1.Trigger, access 
 	if state.SyncResult == nil || state.FinishedAt == nil || k.Now().Sub(state.FinishedAt.Time) > finishRollbackWithin {
 		return nil
 	}
-	errs := make([]error, len(wanted.Objects))
-	each(ctx, len(wanted.Objects), func(ctx context.Context, i int) {
-		o := wanted.Objects[i]
+	return tryEach(ctx, wanted.Objects, func(ctx context.Context, o v1alpha1.EditedObject) error {
 		isOfObject := func(r argocd.ResourceResult) bool { return v1alpha1.ObjectReference(r.Resource) == o.ObjectReference }
 		if !slices.ContainsFunc(state.SyncResult.Resources, isOfObject) {
-			return
+			return nil
 		}
-		err := try(ctx, func() error { return removeAdditions(ctx, access.Applier, o, state.StartedAt.Time) })
-		if !errors.Is(err, fieldclient.ErrGone) && !fieldclient.IsDenial(err) {
-			errs[i] = client.IgnoreNotFound(err)
-		}
+		return removeAdditions(ctx, access.Applier, o, state.StartedAt.Time)
 	})
-	return cmp.Or(errs...)
 }
 
 func removeAdditions(ctx context.Context, applier fieldclient.Applier, o v1alpha1.EditedObject, began time.Time) error {
