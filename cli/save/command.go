@@ -105,7 +105,7 @@ Exit codes: 0 the edits are in Git, or there were none; 1 they could not be comm
 }
 
 // request returns the CommitRequest that the flags ask for. target is empty if the objects of --keep or --force must find it.
-func (f *saveFlags) request(cmd *cobra.Command, c *command.Cluster, reach client.Client, target client.ObjectKey) (_ *v1alpha1.CommitRequest, err error) {
+func (f *saveFlags) request(cmd *cobra.Command, c *command.Cluster, reach client.Client, target client.ObjectKey) (*v1alpha1.CommitRequest, error) {
 	request := &v1alpha1.CommitRequest{
 		ObjectMeta: metav1.ObjectMeta{Namespace: f.from},
 		Spec:       v1alpha1.CommitRequestSpec{GitTargetRef: v1alpha1.GitTargetReference(target), Message: f.message},
@@ -116,15 +116,18 @@ func (f *saveFlags) request(cmd *cobra.Command, c *command.Cluster, reach client
 	if f.empty {
 		request.Spec.WhenNothingToCommit = v1alpha1.CommitEmpty
 	}
-	request.Spec.Keep, err = namedObjects(c, f.permanent)
+	objects, err := namedObjects(c, f.objects())
 	switch {
 	case err != nil:
 	case f.dismiss != "":
-		err = f.askToDismiss(cmd.Context(), c, reach, request)
+		request.Spec.Dismiss = &objects[0]
 	case f.force != "":
-		err = f.askToForce(cmd, c, reach, request)
-	case target.Name == "":
-		target, err = findPermanentTarget(cmd.Context(), reach, request.Spec.Keep)
+		err = f.askToForce(cmd, reach, request, objects[0])
+	default:
+		request.Spec.Keep = objects
+	}
+	if err == nil && request.Spec.GitTargetRef.Name == "" {
+		target, err = findPermanentTarget(cmd.Context(), reach, objects)
 		request.Spec.GitTargetRef = v1alpha1.GitTargetReference(target)
 	}
 	request.GenerateName = request.Spec.GitTargetRef.Name + "-"

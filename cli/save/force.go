@@ -21,12 +21,8 @@ import (
 )
 
 // askToForce completes a request with what --force names. It prints what Git would get, and asks the user.
-func (f *saveFlags) askToForce(cmd *cobra.Command, c *command.Cluster, reach client.Client, request *v1alpha1.CommitRequest) error {
-	objects, err := namedObjects(c, []string{f.force})
-	if err != nil {
-		return err
-	}
-	force := v1alpha1.ForceRequest{Object: objects[0], Fields: f.fields}
+func (f *saveFlags) askToForce(cmd *cobra.Command, reach client.Client, request *v1alpha1.CommitRequest, ref v1alpha1.ObjectReference) error {
+	force := v1alpha1.ForceRequest{Object: ref, Fields: f.fields}
 	target, err := findForceTarget(cmd.Context(), reach, client.ObjectKey(request.Spec.GitTargetRef), force.Object)
 	if err != nil {
 		return err

@@ -95,10 +95,10 @@ type undoing struct {
 	undoFlags
 	out, errs io.Writer
 
-	client    client.Client
-	namespace string
-	gitTarget client.ObjectKey // without a name until it is found
-	handOver  HandOver         // zero if the holder hands the fields over, or if the command writes the old values
+	client     client.Client
+	namespace  string
+	gitTarget  client.ObjectKey // without a name until it is found
+	toHandOver Objects          // empty if the holder hands the fields over, or if the command writes the old values
 }
 
 // run takes back an edit of an object, or the commit of the flags if kind is empty.
@@ -139,9 +139,10 @@ func (u *undoing) run(cmd *cobra.Command, c *command.Cluster, kind, name string)
 	case u.holderTakesBack(ctx, target):
 		live.LeaveToHolder()
 	case asked.PublicKey == "":
-		if u.handOver, err = live.PlanHandOver(target.Status, plan.Commit); err != nil {
+		if err := live.checkPorts(target.Status, plan.Commit); err != nil {
 			return err
 		}
+		u.toHandOver = live
 	}
 	live.Describe(plan, u.say)
 	u.printSideEffects(target.Status, plan)
@@ -251,7 +252,7 @@ func (u *undoing) plan(ctx context.Context, asked v1alpha1.UndoRequest) (_ *v1al
 func (u *undoing) takeBack(ctx context.Context, asked v1alpha1.UndoRequest, live Objects) error {
 	ctx, cancel := u.bounded(ctx)
 	defer cancel()
-	if err := u.handOver.Perform(ctx, u.client); err != nil {
+	if err := u.toHandOver.handOver(ctx, u.client); err != nil {
 		command.PrintLine(u.errs, "Warning: "+err.Error())
 	}
 	r, err := u.request(ctx, asked)

@@ -60,7 +60,7 @@ func TestOnlyAPortThatHelmHasDeployedCanBeUndone(t *testing.T) {
 		var status v1alpha1.GitTargetStatus
 		status.Committed = []v1alpha1.CommittedEdit{{Object: service, Commit: "abc", AppliedWith: row.appliedWith}}
 		status.Refused = []v1alpha1.RefusedEdit{{Object: row.refused}}
-		if _, err := all.PlanHandOver(status, "abc"); (err == nil) != row.possible {
+		if err := all.checkPorts(status, "abc"); (err == nil) != row.possible {
 			t.Errorf("%+v: %v", row, err)
 		}
 	}

@@ -21,23 +21,10 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/status/editstate"
 )
 
-// HandOver gives edited fields to the applier, so that the apply of an undo can replace them. The zero HandOver does nothing.
-type HandOver struct {
-	objects Objects
-}
-
-// PlanHandOver returns the hand-over for the undo of a commit, or an error if the apply would fail even after it. The command
-// needs it only if the holder makes no hand-over, because it cannot write the objects.
-func (all Objects) PlanHandOver(target v1alpha1.GitTargetStatus, commit string) (HandOver, error) {
-	if err := all.checkPorts(target, commit); err != nil {
-		return HandOver{}, err
-	}
-	return HandOver{objects: all}, nil
-}
-
-// Perform changes the owners of the fields. Call it before the undo is requested. After an error, the apply may fail.
-func (h HandOver) Perform(ctx context.Context, c client.Client) error {
-	return errors.Join(h.objects.handToFlux(ctx, c), h.objects.handToHelm(ctx, c))
+// handOver gives edited fields to the applier, so that the apply of an undo can replace them. The command needs it only if the holder
+// cannot write the objects. Call it before the undo is requested. After an error, the apply may fail.
+func (all Objects) handOver(ctx context.Context, c client.Client) error {
+	return errors.Join(all.handToFlux(ctx, c), all.handToHelm(ctx, c))
 }
 
 // handToFlux gives Flux the fields of kubectl, as its next apply would. Flux does that only after its dry run. If an edit has replaced one
