@@ -58,7 +58,6 @@ type Applier struct {
 	Releases            []v1alpha1.NamespacedReference // the HelmReleases of a Kustomization
 	ReportedKinds       []ReportedKind                 // Released, each with the namespace of its HelmRelease
 	GitRepository       v1alpha1.NamespacedReference   // the source of a Kustomization
-	WritesValues        bool                           // it has releases, whose edits become values
 	ControllerNamespace string                         // of Argo CD
 	Servers             []string                       // the accounts that make the edits of Argo CD's UI, as namespace/name
 	Project             string                         // of an Application
@@ -94,7 +93,7 @@ func Reference(kind, namespace, name string) v1alpha1.ApplierReference {
 // OfKustomization returns the applier of a Kustomization. g is nil if its GitRepository does not exist, and copied is nil
 // unless it names an ExternalArtifact.
 func OfKustomization(k *kustomizev1.Kustomization, copied *artifact.Copy, g *sourcev1.GitRepository) Applier {
-	a := Applier{ApplierReference: Reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, Created: k.CreationTimestamp, WritesValues: true}
+	a := Applier{ApplierReference: Reference(Kustomization, k.Namespace, k.Name), Labels: k.Labels, Created: k.CreationTimestamp}
 	if parent := tracking.Of(k).Kustomization; parent.Name != "" {
 		a.Parent = Reference(Kustomization, parent.Namespace, parent.Name)
 	}
@@ -159,7 +158,6 @@ func OfApplication(app *argocd.Application, known *Applications) Applier {
 	}
 	if source := gitsource.BoundSource(app); source != nil {
 		a.Source, a.Layout = *source, known.LayoutOf(app)
-		a.WritesValues = len(a.Layout.Charts) > 0
 	}
 	a.Verdict = JudgeApplication(app, a.Layout)
 	a.Manages = binding.ManagedPart(inGit, a.ControllerNamespace)

@@ -96,7 +96,7 @@ func (a Applier) asChild(app *argocd.Application, known *Applications) Applier {
 	if a.ParentDecides {
 		a.Alone.StoredObstacle = parentProblem(a, regexp.QuoteMeta(a.Name))
 	}
-	a.Source, a.Layout, a.WritesValues = *gitsource.ChildSource(app, parent), known.ChildLayout(app, parent), true
+	a.Source, a.Layout = *gitsource.ChildSource(app, parent), known.ChildLayout(app, parent)
 	a.Verdict = verdict
 	if len(a.Applied) == 0 {
 		a.Obstacle = &leftout.Cause{Code: leftout.NotAppliedYet}

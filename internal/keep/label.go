@@ -16,9 +16,6 @@ import (
 // Webhook is the name of the injector's webhook that keeps fields.
 const Webhook = "keep.holdfast.dev"
 
-// StayWebhook serves the objects that have only refused edits. It fails open, so that such an edit stops no deploy.
-const StayWebhook = "stay.holdfast.dev"
-
 // One of these separates the two parts of a label. The match conditions of the chart choose the webhook by it.
 const (
 	keepSeparator = "."

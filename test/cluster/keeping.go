@@ -54,7 +54,7 @@ func (w *World) startKeeping(ctx context.Context) error {
 		return err
 	}
 	configuration, err := w.webhookConfiguration(keep.Webhook, fmt.Sprintf("https://localhost:%d", ports[0]), "pause.holdfast.dev", "migration.holdfast.dev",
-		"empty-patch.holdfast.dev", "thaw.holdfast.dev", "git-suspend.holdfast.dev", "hold.holdfast.dev", "claims.holdfast.dev", "copy.holdfast.dev", keep.StayWebhook)
+		"empty-patch.holdfast.dev", "thaw.holdfast.dev", "git-suspend.holdfast.dev", "hold.holdfast.dev", "claims.holdfast.dev", "copy.holdfast.dev", "stay.holdfast.dev")
 	if err != nil {
 		return err
 	}
