@@ -2,10 +2,10 @@ package conditions
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
+	"github.com/holdfast-gitops/holdfast/internal/keep"
 )
 
 // protection returns status.protection. faults are those that keep edits from their commits.
@@ -33,7 +33,7 @@ func (s TargetSeen) protection(faults ...Fault) *v1alpha1.Protection {
 // WhyNothingStays returns why applies cannot keep the refused edits of a GitTarget, or "".
 func (s TargetSeen) WhyNothingStays() string {
 	t := s.Trigger
-	if t == nil || t.GetDeletionTimestamp() != nil || t.Reported().ReleasingSince != nil || !slices.Contains(t.GetFinalizers(), v1alpha1.HoldFinalizer) {
+	if t == nil || !keep.Holds(t) {
 		return "Holdfast does not hold the app"
 	}
 	switch claims := cmp.Or(t.Reported().Source, &v1alpha1.TriggerSource{}).Claims; {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/object"
-	"github.com/holdfast-gitops/holdfast/internal/status"
 )
 
 // Claim is one object in a pass of the holder over a trigger's claims.
@@ -130,26 +129,15 @@ func AfterClaims(t v1alpha1.Trigger, claims []Claim) *v1alpha1.Kept {
 			agrees = agrees && c.Wanted && Label("", *record) == Label("", c.Object)
 		}
 		if c.Wanted && c.Failure != "" {
-			kept.Failed = append(kept.Failed, c.Object.ObjectReference)
-			kept.Message = cmp.Or(kept.Message, status.Message("the edited fields of %s are not kept: %s", object.Referred(c.Object.ObjectReference), c.Failure))
+			addFailure(&kept, c.Object.ObjectReference, c.Failure)
 		}
 	}
-	wanted := Wanted(t)
-	if wanted == nil && len(kept.Objects) == 0 {
-		return nil
-	}
-	if wanted != nil && agrees {
-		kept.ID = wanted.ID
-	}
-	if kept.ID == "" && slices.Equal(kept.Failed, keptOf(t).Failed) {
-		kept.Message = keptOf(t).Message // each write of an unsettled status causes a pass, and errors can differ each time
-	}
 	kept.Claimed = len(kept.Objects) > 0
-	kept.Probed, _ = asks(t)
+	answer := answerTo(t, kept, agrees)
 	if op.InFlight() && kept.Claimed {
-		kept.Probed = append(kept.Probed, op.Token)
+		answer.Probed = append(answer.Probed, op.Token)
 	}
-	return &kept
+	return answer
 }
 
 // recordAfter returns the entry of the object in status.kept after a pass, or nil if it has no claim.

@@ -14,14 +14,14 @@ import (
 // Wanted returns the list that the labels must agree with. It is nil during and after a hand-back, and while a user's pin or rollback
 // overrules it.
 func Wanted(t v1alpha1.Trigger) *v1alpha1.Keep {
-	if !holds(t) || t.Reported().OverruledBy != "" {
+	if !Holds(t) || t.Reported().OverruledBy != "" {
 		return nil
 	}
 	return t.Reported().Keep
 }
 
-// holds reports false during and after a hand-back.
-func holds(t v1alpha1.Trigger) bool {
+// Holds reports whether a trigger holds its applier. It reports false during and after a hand-back.
+func Holds(t v1alpha1.Trigger) bool {
 	return t.GetDeletionTimestamp() == nil && t.Reported().ReleasingSince == nil && slices.Contains(t.GetFinalizers(), v1alpha1.HoldFinalizer)
 }
 
@@ -138,7 +138,7 @@ func (i Item) goal(t v1alpha1.Trigger) *v1alpha1.EditedObject {
 		next = &i.Object
 	}
 	records := i.records(t)
-	awaitsPin := holds(t) && t.Reported().OverruledBy != ""
+	awaitsPin := Holds(t) && t.Reported().OverruledBy != ""
 	labelsLast := awaitsPin || t.Reported().Operation.InFlight()
 	if !labelsLast || len(records) == 0 {
 		return next
@@ -207,14 +207,22 @@ func After(t v1alpha1.Trigger, items []Item) *v1alpha1.Kept {
 			agrees = agrees && item.Wanted && Label("", record) == Label("", item.Object)
 		}
 		if item.Wanted && item.Failure != "" {
-			kept.Failed = append(kept.Failed, item.Object.ObjectReference)
-			kept.Message = cmp.Or(kept.Message, status.Message("the edited fields of %s are not kept: %s",
-				object.Referred(item.Object.ObjectReference), item.Failure))
+			addFailure(&kept, item.Object.ObjectReference, item.Failure)
 		}
 		if item.Failure != "" && t.Reported().Operation.InFlight() && len(item.records(t)) > 0 {
 			agrees = false // the label goes after the operation
 		}
 	}
+	return answerTo(t, kept, agrees)
+}
+
+func addFailure(kept *v1alpha1.Kept, o v1alpha1.ObjectReference, failure string) {
+	kept.Failed = append(kept.Failed, o)
+	kept.Message = cmp.Or(kept.Message, status.Message("the edited fields of %s are not kept: %s", object.Referred(o), failure))
+}
+
+// answerTo completes the status.kept of a pass, or returns nil if the trigger needs none. agrees says whether its objects are the wanted ones.
+func answerTo(t v1alpha1.Trigger, kept v1alpha1.Kept, agrees bool) *v1alpha1.Kept {
 	wanted := Wanted(t)
 	if wanted == nil && len(kept.Objects) == 0 {
 		return nil
