@@ -238,14 +238,14 @@ func TestATriggersHolderIsAsClaimedOrAsItWas(t *testing.T) {
 		want string
 	}{
 		{"nothing was resumed", nil, "stays as it is"},
-		{"the remedy needs only kubectl", nil, "run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install."},
-		{"an operation may have resumed it", &v1alpha1.Operation{Phase: v1alpha1.OperationRequested}, "run: flux suspend kustomization app -n flux-system."},
+		{"the remedy needs only kubectl", nil, "run: kubectl -n flux-system rollout restart deployment/kustomize-controller --field-manager=holdfast-install\n"},
+		{"an operation may have resumed it", &v1alpha1.Operation{Phase: v1alpha1.OperationRequested}, "run: flux suspend kustomization app -n flux-system\n"},
 		{"and was suspended again", &v1alpha1.Operation{Phase: v1alpha1.OperationSettling, SuspendToken: "t2"}, "stays as it is"},
 		{"Flux prunes, which a suspend would stop", &v1alpha1.Operation{Phase: v1alpha1.OperationRunning, Origin: v1alpha1.OriginDeletion}, "stays as it is"},
 	} {
 		f := trigger(nil)
 		f.Spec.KustomizationRef, f.Status.Operation = v1alpha1.NamespacedReference{Namespace: "flux-system", Name: "app"}, row.op
-		if says := Trigger(f, apply.HolderClaim{Status: metav1.ConditionFalse}, noon)[0].Message; !strings.Contains(says, row.want) {
+		if says := Trigger(f, apply.HolderClaim{Status: metav1.ConditionFalse}, noon)[0].Message; !strings.Contains(says+"\n", row.want) {
 			t.Errorf("%s: it says %q", row.says, says)
 		}
 	}
@@ -260,5 +260,22 @@ func TestWithoutAHolderALocalHoldLetsFluxDeploy(t *testing.T) {
 	says := Trigger(f, apply.HolderClaim{Status: metav1.ConditionFalse}, noon)[0].Message
 	if !strings.Contains(says, "Flux applies the Kustomization on its own") {
 		t.Errorf("it says %q", says)
+	}
+}
+
+func TestAMissingHolderGetsTwoSentences(t *testing.T) {
+	local := v1alpha1.TriggerStatus{Hold: &v1alpha1.HoldStatus{Type: v1alpha1.HoldLocal}}
+	resumed := v1alpha1.TriggerStatus{Operation: &v1alpha1.Operation{Phase: v1alpha1.OperationRequested}}
+	for name, trigger := range map[string]v1alpha1.Trigger{
+		"Flux with a stored hold":    &v1alpha1.FluxTrigger{},
+		"Flux with a local hold":     &v1alpha1.FluxTrigger{Status: local},
+		"Flux during an operation":   &v1alpha1.FluxTrigger{Status: resumed},
+		"Argo CD with a stored hold": &v1alpha1.ArgoCDTrigger{},
+		"Argo CD with a local hold":  &v1alpha1.ArgoCDTrigger{Status: local},
+	} {
+		says := Trigger(trigger, apply.HolderClaim{Status: metav1.ConditionFalse, Message: "gone"}, noon)[0].Message
+		if strings.Count(says, ". ") != 1 {
+			t.Errorf("%s: it says %q", name, says)
+		}
 	}
 }

@@ -20,7 +20,8 @@ import (
 func Trigger(t v1alpha1.Trigger, claim apply.HolderClaim, now time.Time) []metav1.Condition {
 	own := OfMirror(t)
 	if claim.Status == metav1.ConditionFalse {
-		claim.Message += ". " + withoutHolder(t)
+		meanwhile, remedy := withoutHolder(t)
+		claim.Message += "; " + meanwhile + ". " + remedy
 	}
 	if claim.Status != "" {
 		status.Set(&own, v1alpha1.ConditionHolderAvailable, claim.Status, claim.Reason, t.GetGeneration(), now, "%s", claim.Message)
@@ -28,42 +29,39 @@ func Trigger(t v1alpha1.Trigger, claim apply.HolderClaim, now time.Time) []metav
 	return own
 }
 
-// withoutHolder says what happens to the applier of t while no holder is running, and what the user can do.
-func withoutHolder(t v1alpha1.Trigger) string {
-	op, k := t.Reported().Operation, t.Applier()
+// withoutHolder returns a clause on what happens to the applier of t while no holder is running, and a sentence on what to do.
+func withoutHolder(t v1alpha1.Trigger) (meanwhile, remedy string) {
+	op, isLocal := t.Reported().Operation, t.Reported().Hold.IsLocal()
 	if _, argocd := t.(*v1alpha1.ArgoCDTrigger); argocd {
-		meanwhile := "Automated sync of the Application stays off, and no commit is synced on request"
-		if t.Reported().Hold.IsLocal() {
-			meanwhile = "After some minutes, Argo CD syncs the Application on its own unless it is paused, and may undo edits"
+		remedy = startHolder(t, "application-controller", "statefulset,deployment -l app.kubernetes.io/component=application-controller")
+		if isLocal {
+			return "after some minutes, Argo CD syncs the Application on its own unless it is paused, and may undo edits", remedy
 		}
-		return meanwhile + ". To change that, " +
-			startHolder(t, "application-controller", "statefulset,deployment -l app.kubernetes.io/component=application-controller")
+		return "automated sync of the Application stays off, and no commit is synced on request", remedy
 	}
-	start := startHolder(t, "kustomize-controller", "deployment/kustomize-controller")
-	if t.Reported().Hold.IsLocal() {
-		return "Flux applies the Kustomization on its own unless it is suspended, and may undo edits. " +
-			"If the pod has a holder that cannot run, that begins after some minutes. To change that, " + start
+	remedy = startHolder(t, "kustomize-controller", "deployment/kustomize-controller")
+	switch {
+	case isLocal:
+		return "now or after some minutes, Flux applies the Kustomization on its own unless it is suspended, and may undo edits", remedy
+	case op.InFlight() && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion:
+		return "the Kustomization may be resumed, so that Flux applies each new commit",
+			fmt.Sprintf("Start a holder, and to stop Flux until then, run: flux suspend kustomization %s -n %s", t.Applier().Name, t.Applier().Namespace)
 	}
-	if op.InFlight() && op.SuspendToken == "" && op.Origin != v1alpha1.OriginDeletion {
-		return fmt.Sprintf("The Kustomization may be resumed. Flux then applies every new commit until a holder is running. "+
-			"To stop that, run: flux suspend kustomization %s -n %s. Then %s", k.Name, k.Namespace, start)
-	}
-	return "The Kustomization stays as it is, and no commit is applied on request. To change that, " + start
+	return "the Kustomization stays as it is, and no commit is applied on request", remedy
 }
 
 // startHolder says how a controller gets a holder again. workloads selects the controller for kubectl.
 func startHolder(t v1alpha1.Trigger, controller, workloads string) string {
 	if !binding.ApplierCluster(t).IsHome() {
-		return "start the holder for the cluster " + t.Common().Cluster()
+		return "Start the holder for the cluster " + t.Common().Cluster()
 	}
 	// The holder's Lease is in the namespace of its controller.
 	namespace, _, named := strings.Cut(t.Reported().Holder, "/")
 	if !named {
 		namespace = t.Applier().Namespace
 	}
-	kubectl := "kubectl -n " + text.ShellWord(namespace)
-	return fmt.Sprintf("start a holder beside the %s. If its pod has none, run: %s rollout restart %s --field-manager=%s. "+
-		"If that does not help, look for the cause with: %[2]s get events --field-selector type=Warning", controller, kubectl, workloads, writers.Install)
+	return fmt.Sprintf("Look for the cause in the Events of %s, and if the pod of the %s has no holder, run: kubectl -n %s rollout restart %s --field-manager=%s",
+		namespace, controller, text.ShellWord(namespace), workloads, writers.Install)
 }
 
 // OfMirror returns the conditions of t that gitmirror writes, as they are.
