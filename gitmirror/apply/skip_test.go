@@ -6,6 +6,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
+	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
 func TestWhichRequestTheListOfSkipsStandsFor(t *testing.T) {
@@ -41,5 +42,31 @@ func TestWhichRequestTheListOfSkipsStandsFor(t *testing.T) {
 				t.Errorf("after %s, the decision is %+v", wait, d)
 			}
 		})
+	}
+}
+
+func TestASkipCountsOnItsWayAndIsLostAfterThreeSeconds(t *testing.T) {
+	start := time.Date(2030, 1, 2, 12, 0, 0, 0, time.UTC)
+	skipOf := func(commit string) v1alpha1.Skip {
+		return binding.SkipOf("web", "main", &v1alpha1.ApplyRequest{Commit: commit, EditedSince: "c0"})
+	}
+	for _, row := range []struct {
+		rule, key, listed string
+		after             time.Duration
+		counts            string
+		remaining         time.Duration
+		isLost            bool
+	}{
+		{"a skip on its way counts in place of the list", "web", "c1", time.Second, "c2", 2 * time.Second, false},
+		{"a skip that has arrived is not awaited any more", "web", "c2", time.Second, "c2", 0, false},
+		{"a skip that has not arrived in time is lost", "web", "c1", 3 * time.Second, "c1", 0, true},
+		{"a skip that is found late is not lost", "web", "c2", time.Minute, "c2", 0, false},
+		{"a new request ends the wait, because it changes the key", "other", "c1", time.Minute, "c1", 0, false},
+	} {
+		now := start.Add(row.after)
+		next, skips := AwaitSkip(skipOf("c2"), start).Follow(row.key, []v1alpha1.Skip{skipOf(row.listed)}, now)
+		if len(skips) != 1 || skips[0].Commit != row.counts || next.Remaining(now) != row.remaining || next.IsLost != row.isLost {
+			t.Errorf("%s: got %+v and %+v", row.rule, next, skips)
+		}
 	}
 }

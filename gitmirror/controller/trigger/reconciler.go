@@ -99,7 +99,7 @@ type remembered struct {
 	targets    []types.NamespacedName // the last that bound or overlapped it; a hand-back waits for their edits
 	repairOwed bool                   // a Repair was pending at the start, and the tip is not applied yet
 	proof      run.Proof
-	awaited    awaitedSkip
+	awaited    apply.AwaitedSkip
 	apply.Memory
 
 	holderMissingSince int64 // when the absence began that has its Event, in Unix time
@@ -213,7 +213,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		r.announceRun(ctx, t, plan, orders)
 	}
 	wait := decision.Wait
-	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable(), seen.memory.awaited.remaining(seen.now)} {
+	for _, other := range []time.Duration{explainAfter, announceAfter, clearing.Wait, seen.holder.Wait, seen.untilUnfetchable(), seen.memory.awaited.Remaining(seen.now)} {
 		wait = apply.Sooner(wait, other)
 	}
 	return ctrl.Result{RequeueAfter: wait}, nil

@@ -2,35 +2,21 @@ package trigger
 
 import (
 	"context"
-	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
 
-// listedWithin is how long a skip may take to arrive in the cache of its GitProvider. After that, the trigger gets a request of its own.
-const listedWithin = 3 * time.Second
-
-// awaitedSkip is what gitmirror remembers of a skip that it has given to the SkipWriter. It is zero once the skip has arrived.
-type awaitedSkip struct {
-	skip  v1alpha1.Skip
-	until time.Time
-	lost  bool // it has not arrived by then, and no request has followed
-}
-
-// remaining returns how long the skip may still take, or 0.
-func (a awaitedSkip) remaining(now time.Time) time.Duration { return max(a.until.Sub(now), 0) }
-
-// joinSkips adds to a trigger's status the commit that it skips. A skip that is on its way counts too, so that it is decided once.
-// It returns the trigger's SkipKey.
+// joinSkips adds to a trigger's status the commit that it skips. It returns the trigger's SkipKey.
 func (r *Reconciler) joinSkips(ctx context.Context, t v1alpha1.Trigger) (key string, _ error) {
-	awaited := &r.recall(t).awaited
+	memory := r.recall(t)
 	key = binding.SkipKey(t)
 	if key == "" {
-		*awaited = awaitedSkip{}
+		memory.awaited = apply.AwaitedSkip{}
 		return "", nil
 	}
 	targets, err := controller.TargetsNaming(ctx, r, t)
@@ -45,16 +31,8 @@ func (r *Reconciler) joinSkips(ctx context.Context, t v1alpha1.Trigger) (key str
 		}
 		candidates = append(candidates, binding.Candidate{Target: *target, Provider: provider})
 	}
-	skips := binding.SkipsFor(t, candidates)
-	sent, listed := binding.SkippedRequest(key, []v1alpha1.Skip{awaited.skip}), binding.SkippedRequest(key, skips)
-	switch {
-	case sent == nil, listed != nil && listed.ID == sent.ID:
-		*awaited = awaitedSkip{}
-	case awaited.remaining(r.Clock.Now()) > 0:
-		skips = []v1alpha1.Skip{awaited.skip}
-	default:
-		awaited.lost = true
-	}
+	var skips []v1alpha1.Skip
+	memory.awaited, skips = memory.awaited.Follow(key, binding.SkipsFor(t, candidates), r.Clock.Now())
 	binding.JoinSkips(t, skips)
 	return key, nil
 }
@@ -62,7 +40,7 @@ func (r *Reconciler) joinSkips(ctx context.Context, t v1alpha1.Trigger) (key str
 // mayBeListed reports whether the list of skips can name a trigger. It does not name an app that is alone on its branch, because that
 // would save nothing.
 func (r *Reconciler) mayBeListed(ctx context.Context, seen observed) (bool, error) {
-	if seen.skipKey == "" || seen.memory.awaited.lost || seen.targets.lastBound == nil {
+	if seen.skipKey == "" || seen.memory.awaited.IsLost || seen.targets.lastBound == nil {
 		return false, nil
 	}
 	return controller.SharesBranch(ctx, r, seen.targets.lastBound)
@@ -72,6 +50,6 @@ func (r *Reconciler) mayBeListed(ctx context.Context, seen observed) (bool, erro
 func (r *Reconciler) listSkip(ctx context.Context, seen observed, request *v1alpha1.ApplyRequest) {
 	target := seen.targets.lastBound
 	skip := binding.SkipOf(seen.skipKey, target.Spec.Branch, request)
-	seen.memory.awaited = awaitedSkip{skip: skip, until: seen.now.Add(listedWithin)}
+	seen.memory.awaited = apply.AwaitSkip(skip, seen.now)
 	r.Skips.Add(ctx, types.NamespacedName{Namespace: target.Namespace, Name: target.Spec.GitProviderRef.Name}, seen.skipKey, skip)
 }

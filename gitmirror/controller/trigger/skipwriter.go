@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/gitmirror/apply"
 	"github.com/holdfast-gitops/holdfast/gitmirror/controller"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
 )
@@ -65,7 +66,7 @@ func (w *SkipWriter) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if len(added) == 0 {
 		return ctrl.Result{}, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, listedWithin)
+	ctx, cancel := context.WithTimeout(ctx, apply.ListedWithin)
 	defer cancel()
 	err := retry.RetryOnConflict(retry.DefaultBackoff, func() error { return w.write(ctx, req.NamespacedName, added) })
 	if client.IgnoreNotFound(err) != nil {
