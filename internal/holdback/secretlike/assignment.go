@@ -99,7 +99,5 @@ func (r *reader) parameter(name string, valueStart int, level suspicion) (span, 
 	if level == harmless {
 		return span{}, false
 	}
-	s, isSecret := r.judge(r.valueAt(valueStart, inQuery), level)
-	s.sign = InURL
-	return s, isSecret
+	return r.judge(r.valueAt(valueStart, inQuery), level)
 }

@@ -30,7 +30,7 @@ func encodedSecretsIn(text string) (secrets []span) {
 		}
 		encoded, end := base64At(text, start)
 		if decoded := decodedText(encoded); decoded != "" && len(spansInFile(decoded)) > 0 {
-			secrets = add(secrets, span{start: start, end: end, sign: ByFormat})
+			secrets = add(secrets, span{start: start, end: end})
 		}
 		start = base64Digit.next(text, end)
 	}

@@ -84,7 +84,7 @@ func tokensIn(text string) (tokens []span) {
 			end++
 		}
 		if isToken {
-			tokens = add(tokens, span{start: i, end: end, sign: ByFormat})
+			tokens = add(tokens, span{start: i, end: end})
 		}
 		i = end
 	}

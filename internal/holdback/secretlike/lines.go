@@ -36,7 +36,7 @@ func assignedSecretsIn(text string) []span {
 			r.beginLine(true)
 			i++
 		case c == hole[0]:
-			r.found = add(r.found, span{start: i, end: i + 1, sign: ByFormat, key: r.key})
+			r.found = add(r.found, span{start: i, end: i + 1, key: r.key})
 			r.isFirst = false
 		case !blank[c]:
 			r.isFirst = false

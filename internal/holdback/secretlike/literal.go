@@ -7,18 +7,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
-// Sign is the reason why a text looks like a secret.
-type Sign int
-
-const (
-	// ByKey means that the text stands under a name such as DB_PASSWORD.
-	ByKey Sign = iota + 1
-	// ByFormat means that the text has the format of a provider's token, of a private key or of a Marker, or is a secret in base64.
-	ByFormat
-	// InURL means that the text is the password of a URL, or a parameter such as access_token.
-	InURL
-)
-
 // Literal is a text that looks like a secret.
 type Literal struct {
 	// Path is the field that has the text, as in object.Leaf. For a map key or an element's name, it is the map or the
@@ -29,8 +17,6 @@ type Literal struct {
 	Key string
 	// Value is only the secret itself, such as the password of a URL or a whole PEM block.
 	Value string
-	// Sign says which rule has found the text.
-	Sign Sign
 }
 
 // Find returns the literals in a decoded JSON value, in a fixed order. The value stands at the given path, which is nil

@@ -12,7 +12,7 @@ import (
 func TestThePathGivesTheContext(t *testing.T) {
 	whole := inEnv("DB_PASSWORD", "§")("admin")
 	path := object.Path{{Key: "env"}, {Name: "DB_PASSWORD"}, {Key: "value"}}
-	want := []Literal{{Path: path, Key: "DB_PASSWORD", Value: "admin", Sign: ByKey}}
+	want := []Literal{{Path: path, Key: "DB_PASSWORD", Value: "admin"}}
 	for depth := range len(path) + 1 {
 		value, _ := object.Lookup(object.MapOf(whole), path[:depth])
 		if got := Find(path[:depth], value); !reflect.DeepEqual(got, want) {

@@ -9,7 +9,6 @@ import (
 // span is the place of a literal in a text. Its key is empty if the text itself has none for it.
 type span struct {
 	start, end int
-	sign       Sign
 	key        string
 }
 
@@ -46,7 +45,7 @@ func settle(text string, read func(text string) []span) []span {
 			found[i].end = digit.skip(text, found[i].end) // a digit after a Marker would change its number
 		}
 		all := union(found, known)
-		isSettled := keepSigns(all, known)
+		isSettled := slices.EqualFunc(all, known, func(a, b span) bool { return a.start == b.start && a.end == b.end })
 		known = all
 		if isSettled {
 			break
@@ -64,7 +63,7 @@ func markersIn(text string) (markers []span) {
 		start := i + n
 		i = digit.skip(text, start+len(markerPrefix))
 		if i > start+len(markerPrefix) {
-			markers = add(markers, span{start: start, end: i, sign: ByFormat})
+			markers = add(markers, span{start: start, end: i})
 		}
 	}
 }
@@ -85,23 +84,7 @@ func moveBack(spans, holes []span) {
 	}
 }
 
-// keepSigns gives each span that is known its earlier sign. It reports whether all spans are known.
-func keepSigns(spans, known []span) bool {
-	allKnown := true
-	for i, s := range spans {
-		for len(known) > 0 && known[0].start < s.start {
-			known = known[1:]
-		}
-		if len(known) > 0 && known[0].start == s.start && known[0].end == s.end {
-			spans[i].sign = known[0].sign
-		} else {
-			allKnown = false
-		}
-	}
-	return allKnown
-}
-
-// union merges two sorted lists. Spans that overlap become one, with the first sign and the first key. If two begin
+// union merges two sorted lists. Spans that overlap become one, with the first key. If two begin
 // together, the one of a is the first.
 func union(a, b []span) []span {
 	if len(a) == 0 {

@@ -25,7 +25,7 @@ func urlSecretsIn(text string) (secrets []span) {
 			s, isSecret = webhookSecretIn(url)
 		}
 		if isSecret {
-			secrets = add(secrets, span{start: start + s.start, end: start + s.end, sign: s.sign})
+			secrets = add(secrets, span{start: start + s.start, end: start + s.end})
 		}
 	}
 	return secrets
@@ -47,7 +47,7 @@ func userSecretIn(url string) (span, bool) {
 	if url[colon] == '@' {
 		colon = strings.IndexByte(url[:at], ':') // the user may be a mail address
 		if colon < 0 {
-			return span{end: at, sign: InURL}, isRandom(url[:at]) && !isUUID(url[:at])
+			return span{end: at}, isRandom(url[:at]) && !isUUID(url[:at])
 		}
 	}
 	if url[colon] != ':' || strings.HasPrefix(url[at:], "@sha256:") || url[0] == '[' {
@@ -55,12 +55,12 @@ func userSecretIn(url string) (span, bool) {
 	}
 	password := url[colon+1 : at]
 	if password == "" || password == "x-oauth-basic" {
-		return span{end: colon, sign: InURL}, isRandom(url[:colon])
+		return span{end: colon}, isRandom(url[:colon])
 	}
 	afterPort := byteAt(password, digit.skip(password, 0))
 	isPort := digit[password[0]] && (afterPort == '/' || afterPort == '?' || afterPort == ',')
 	isInVariable := strings.Count(url[:colon], "{") > strings.Count(url[:colon], "}")
-	return span{start: colon + 1, end: at, sign: InURL}, !isPort && !isInVariable && isSecret(password, evenNumber)
+	return span{start: colon + 1, end: at}, !isPort && !isInVariable && isSecret(password, evenNumber)
 }
 
 // webhooks are what precedes the secret in a URL that lets its holder post messages.
@@ -79,7 +79,7 @@ func webhookSecretIn(url string) (span, bool) {
 			start := n + len(prefix)
 			end := webhookByte.skip(url, start)
 			secret := url[start:end]
-			return span{start: start, end: end, sign: ByFormat}, len(secret) >= 12 && !isName(secret) && !containsAny(secret, gaps)
+			return span{start: start, end: end}, len(secret) >= 12 && !isName(secret) && !containsAny(secret, gaps)
 		}
 	}
 	return span{}, false
@@ -99,7 +99,7 @@ func dsnPasswordsIn(text string) (passwords []span) {
 		}
 		user, password, _ := strings.Cut(text[start:at], ":")
 		if !strings.HasPrefix(password, "//") && !strings.Contains(user, "{") && isSecret(password, evenNumber) {
-			passwords = add(passwords, span{start: at - len(password), end: at, sign: InURL})
+			passwords = add(passwords, span{start: at - len(password), end: at})
 		}
 		done = at + 1
 	}

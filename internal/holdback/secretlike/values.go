@@ -13,7 +13,7 @@ func secretBetween(text string, start, end int, level suspicion) (span, bool) {
 			level = evenWord
 		}
 	}
-	return span{start: start, end: end, sign: ByKey}, isSecret(text[start:end], level)
+	return span{start: start, end: end}, isSecret(text[start:end], level)
 }
 
 // isSecret reports whether a value counts under a key of the given level.

@@ -145,7 +145,7 @@ func (w *walker) replace(text string, spans []span, path object.Path, key string
 	path = slices.Clip(append(object.Path(nil), path...))
 	key = printable(key)
 	return rewrite(text, spans, func(s span) string {
-		return w.visit(Literal{Path: path, Key: cmp.Or(printable(s.key), key), Value: text[s.start:s.end], Sign: s.sign})
+		return w.visit(Literal{Path: path, Key: cmp.Or(printable(s.key), key), Value: text[s.start:s.end]})
 	})
 }
 
