@@ -120,11 +120,3 @@ func debuggingEnded(session v1alpha1.DebugSession) Notice {
 	}
 	return notice(object.Identity{}, v1alpha1.ReasonDebuggingEnded, "%s", message)
 }
-
-// WhyNoEditStays returns why applies keep no refused edit of the target, or "".
-func (t Spec) WhyNoEditStays() string {
-	if t.RefusedEditsStay == 0 {
-		return "spec.refusedEditsStay of the GitTarget is 0s"
-	}
-	return t.Stays.Obstacle
-}

@@ -25,13 +25,18 @@ type Stays struct {
 	OverruledBy v1alpha1.Overrule // see ledger.StayTerms
 }
 
-// LetsEditsStay reports whether applies keep the refused edits for which Git only lacks a place.
-func (t Spec) LetsEditsStay() bool { return t.RefusedEditsStay > 0 && t.Stays.Obstacle == "" }
+// WhyNoEditStays returns why applies keep no refused edit of the target, or "".
+func (t Spec) WhyNoEditStays() string {
+	if t.RefusedEditsStay == 0 {
+		return "spec.refusedEditsStay of the GitTarget is 0s"
+	}
+	return t.Stays.Obstacle
+}
 
 // PromisesStay reports whether a new edit of an object may be said to stay, if it is one that can. In another cluster, only the
 // holder's claim shows that, a moment later.
 func (t Spec) PromisesStay(o v1alpha1.ObjectReference) bool {
-	return t.LetsEditsStay() && !t.Stays.ByClaims && !slices.Contains(t.Stays.Kept.Failed, o)
+	return t.WhyNoEditStays() == "" && !t.Stays.ByClaims && !slices.Contains(t.Stays.Kept.Failed, o)
 }
 
 // setStayTerms gives the ledger the terms of a new Spec. was is the last one.

@@ -69,7 +69,7 @@ func (t Target) withStay(a advice, in writeback.Intent, promised stay) advice {
 // If the edit lacks only a place in Git, the warning also says how long it stays, or why it does not. See docs/guides/staying.md.
 func (t Target) lasting(in writeback.Intent, promised stay) string {
 	switch never := keep.WhyNeverStays(in.Object, object.ByKeys(in.Whole, in.Changes)); {
-	case promised.isRuledOut, !t.LetsEditsStay(), in.Gone, in.Made, in.Create, render.IsSecret(in.Object):
+	case promised.isRuledOut, t.WhyNoEditStays() != "", in.Gone, in.Made, in.Create, render.IsSecret(in.Object):
 		return canBeUndone
 	case never != "":
 		return canBeUndone + ", because " + never

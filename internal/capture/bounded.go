@@ -24,22 +24,8 @@ func boundedDiff(old, now map[string]any) []object.Change {
 			parts = append(parts, c)
 		case !done.Contains(path):
 			done = append(done, path)
-			was, _ := object.Lookup(old, path)
-			is, _ := object.Lookup(now, path)
-			parts = append(parts, object.Change{Path: path, Old: copyOrEmpty(was, is), Value: copyOrEmpty(is, was)})
+			parts = append(parts, object.WholeChange(old, now, path))
 		}
 	}
 	return parts
-}
-
-// copyOrEmpty returns a copy of a map or a list. For an absent one, it returns an empty one of the other's type, because a change
-// that adds or removes a collection is taken apart into its members.
-func copyOrEmpty(value, other any) any {
-	if value != nil {
-		return object.Copy(value)
-	}
-	if _, isList := other.([]any); isList {
-		return []any{}
-	}
-	return map[string]any{}
 }

@@ -107,6 +107,14 @@ func (s Step) sameAs(other Step) bool {
 	return s.Key == other.Key && s.Name == other.Name && s.Position == other.Position
 }
 
+// List returns the path of the list whose element p names, or p if that names no element. p must not be empty.
+func (p Path) List() Path {
+	if last := len(p) - 1; p[last].InList() {
+		return p[:last]
+	}
+	return p
+}
+
 // KeyedList returns the path of the first list in which p selects an element by Keys, or p if there is none.
 func (p Path) KeyedList() Path {
 	if i := slices.IndexFunc(p, func(s Step) bool { return s.Keys != "" }); i >= 0 {

@@ -12,21 +12,25 @@ func AsWhole(before map[string]any, changes []Change, places Paths) []Change {
 	}
 	whole := slices.DeleteFunc(slices.Clone(changes), func(c Change) bool { return places.Contains(c.Path) })
 	for _, place := range places {
-		old, _ := Lookup(before, place)
-		value, remains := Lookup(after, place)
-		if !remains { // Members would name each key of a removed map or list
-			value = emptyLike(old)
-		}
-		if old == nil { // and each key of an added one
-			old = emptyLike(value)
-		}
-		whole = append(whole, Change{Path: place, Old: old, Value: value})
+		whole = append(whole, WholeChange(before, after, place))
 	}
 	return whole
 }
 
-func emptyLike(value any) any {
-	if _, isList := value.([]any); isList {
+// WholeChange returns the change of the map or list at a place between two states of an object. An absent one counts as empty,
+// because Members would name each key of one that is added or removed.
+func WholeChange(before, after map[string]any, place Path) Change {
+	old, _ := Lookup(before, place)
+	value, _ := Lookup(after, place)
+	return Change{Path: place, Old: copyOrEmpty(old, value), Value: copyOrEmpty(value, old)}
+}
+
+// copyOrEmpty returns a copy of a map or a list. For an absent one, it returns an empty one of the other's type.
+func copyOrEmpty(value, other any) any {
+	if value != nil {
+		return Copy(value)
+	}
+	if _, isList := other.([]any); isList {
 		return []any{}
 	}
 	return map[string]any{}

@@ -11,7 +11,7 @@ import (
 //   - a variable with a $(NAME) of the base, because a strategic patch would have to name that variable and move it;
 //   - a second protocol of a port, which kustomize takes for the first.
 func (e *editor) needsTail(c object.Change) bool {
-	at := listPath(c)
+	at := c.Path.List()
 	old, new, keys := listAt(e.have, at), listAt(e.next, at), mergeKeysAt(e.object.Identity, at)
 	if e.method >= lastPatch || keys == nil || len(new) != len(old)+1 {
 		return false
@@ -63,7 +63,7 @@ func (e *editor) lastOwnStrategic() int {
 
 // writeTail writes a change for which needsTail holds.
 func (e *editor) writeTail(c object.Change) error {
-	at := listPath(c)
+	at := c.Path.List()
 	old, keys := listAt(e.have, at), mergeKeysAt(e.object.Identity, at)
 	added := slices.DeleteFunc(slices.Clone(listAt(e.next, at)), func(element any) bool { return keys.index(old, keys.of(element)) >= 0 })
 	return e.writeOperations(at, object.Change{Path: at, Old: old, Value: slices.Concat(old, added)})

@@ -121,14 +121,6 @@ func (e *editor) writePatch(c object.Change) error {
 	return e.newPatch(p)
 }
 
-// listPath returns the path of the list that a change replaces, or to which it adds an element.
-func listPath(c object.Change) object.Path {
-	if last := len(c.Path) - 1; c.Path[last].InList() {
-		return c.Path[:last]
-	}
-	return c.Path
-}
-
 // inFiles reports whether the object has a value at p without the settings of the applier, as in a plain kustomize build.
 func (e *editor) inFiles(p object.Path) bool {
 	fields, _ := e.now.Source(e.object) // a generated object has none

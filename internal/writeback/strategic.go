@@ -26,7 +26,7 @@ func (w strategic) set(c object.Change) bool {
 	if w.needsOperations(c) && !object.Has(w.fields, w.unmergedList(c.Path)) {
 		return false
 	}
-	if w.needsTail(c) && !slices.ContainsFunc(listAt(w.fields, listPath(c)), replacesList) {
+	if w.needsTail(c) && !slices.ContainsFunc(listAt(w.fields, c.Path.List()), replacesList) {
 		return false
 	}
 	edited := object.Copy(w.have)

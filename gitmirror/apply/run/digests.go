@@ -7,6 +7,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/ledger"
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/internal/object"
+	"github.com/holdfast-gitops/holdfast/internal/render/retag"
 )
 
 // jointDigests returns the digests for some fields of one object, with the values of all its edits. A field gets none unless the newest
@@ -78,13 +79,18 @@ func (p Plan) keepsImageBlindly(edit ledger.Undeployed) bool {
 		_, err := p.seen.nextSync(edit.ObjectReference)
 		canCompare = err == nil && p.seen.Claimed.Key() != nil
 	}
+	return slices.ContainsFunc(blindlyKept(edit, canCompare), retag.IsImage)
+}
+
+// blindlyKept returns the fields of an edit and of its companions that are kept against any value. Unless their values can be compared
+// with digests, those are all.
+func blindlyKept(edit ledger.Undeployed, canCompare bool) (fields object.Paths) {
 	for _, kept := range append([]ledger.Undeployed{edit}, edit.Companions...) {
 		for _, field := range kept.Fields {
-			isImage := len(field.Path) > 0 && field.Path[len(field.Path)-1].Key == "image"
-			if isImage && (!canCompare || digestsOf(kept, field) == nil) {
-				return true
+			if !canCompare || digestsOf(kept, field) == nil {
+				fields = append(fields, object.PathOf(field))
 			}
 		}
 	}
-	return false
+	return fields
 }

@@ -141,7 +141,7 @@ func (p Plan) mayKeepThroughUpgrade(edit ledger.Undeployed, commits Range) bool 
 		if mayChangeChart(pushed) || isOtherValue {
 			// A third value wins at the write. If a new chart brings the replaced value, the next correction of drift sets that.
 			spec, err := p.specOf(target.HelmRelease(*edit.HelmRelease))
-			return err == nil && spec.correctsDrift() && hasDigestsForAll(edit)
+			return err == nil && spec.correctsDrift() && len(blindlyKept(edit, true)) == 0
 		}
 	}
 	return true
@@ -152,18 +152,6 @@ func (p Plan) pushedToRelease(edit ledger.Undeployed, commits Range) ([]object.C
 	ofValues, errValues := p.seen.Git.Pushed(commits, object.Referred(edit.InGit()))
 	ofRelease, errRelease := p.seen.Git.Pushed(commits, target.HelmRelease(*edit.HelmRelease))
 	return ledger.ValueChanges(slices.Concat(ofValues, ofRelease)...), errors.Join(errValues, errRelease)
-}
-
-// hasDigestsForAll reports whether each field of an edit and of its companions is kept only against its known values.
-func hasDigestsForAll(edit ledger.Undeployed) bool {
-	for _, kept := range append([]ledger.Undeployed{edit}, edit.Companions...) {
-		for _, field := range kept.Fields {
-			if digestsOf(kept, field) == nil {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // needsUpgradeToLast reports whether only an upgrade protects a committed edit. Example: alice edits a custom resource whose kind the

@@ -12,7 +12,7 @@ import (
 // items adds elements to a value that is named like their list. That value is a list, a map by name, or YAML in a text.
 // A changed variable or flag is tried too, because some charts let such a value replace their own.
 func (p *proposer) items() {
-	list, elements, score := p.list(), p.added, 0
+	list, elements, score := p.Path.List(), p.added, 0
 	if last := len(p.Path) - 1; last > 1 && p.Path[last-1].Name != "" && p.Path[last-2].Key == "env" && !p.Remove {
 		element, _ := object.Lookup(p.result, p.Path[:last])
 		list, elements = p.Path[:last-1], []any{element}

@@ -90,7 +90,7 @@ func withinPod(p object.Path) object.Path {
 func (g *goal) distortsEdit(c object.Change) bool {
 	return slices.ContainsFunc(g.steps, func(s step) bool {
 		if len(s.added)+len(s.removed) > 0 && s.Path[len(s.Path)-1].Position == 0 {
-			return c.Path.Overlaps(s.list())
+			return c.Path.Overlaps(s.Path.List())
 		}
 		return c.Touches(s.Change)
 	})

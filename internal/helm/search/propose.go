@@ -222,7 +222,7 @@ func (p *proposer) names() [][]string {
 		names = append(names, wordsOf(itemName(element)))
 	}
 	if last := p.Path[len(p.Path)-1]; last.Position > 1 { // the flag before its value
-		flag, _ := object.Lookup(p.result, p.list().With(object.Step{Position: last.Position - 1}))
+		flag, _ := object.Lookup(p.result, p.Path.List().With(object.Step{Position: last.Position - 1}))
 		if isValueOfFlag(flag, p.Old) {
 			names = append(names, wordsOf(itemName(flag)))
 		}

@@ -82,7 +82,7 @@ func shapes(outline Outline, values map[string]any, s step, rendered, wanted map
 
 // partWith returns the part of an object that has a step: the outermost field that comes or goes, or else the step's field or list.
 func partWith(s step, rendered, wanted map[string]any) object.Path {
-	part := upToPosition(s.list())
+	part := upToPosition(s.Path.List())
 	for n := 1; n < len(part); n++ {
 		if object.Has(rendered, part[:n]) != object.Has(wanted, part[:n]) {
 			return part[:n]

@@ -24,14 +24,6 @@ func (s step) field() object.Path {
 	return s.Path
 }
 
-// list returns the path of the list that the step's elements are in.
-func (s step) list() object.Path {
-	if last := len(s.Path) - 1; s.Path[last].InList() {
-		return s.Path[:last]
-	}
-	return s.Path
-}
-
 // isIn reports whether a canonical object has the step's field as wanted has it. In an unordered list, only the step's
 // elements count.
 func (s step) isIn(got, wanted map[string]any) bool {
@@ -41,7 +33,7 @@ func (s step) isIn(got, wanted map[string]any) bool {
 	if len(s.added)+len(s.removed) == 0 || s.Path[len(s.Path)-1].Name != "" || !slices.Contains(unordered, lastKey(s.Path)) {
 		return false
 	}
-	value, _ := object.Lookup(got, s.list())
+	value, _ := object.Lookup(got, s.Path.List())
 	list := listOf(value)
 	if len(list) > maxElements || len(without(s.added, list)) > 0 || len(without(s.removed, list)) < len(s.removed) {
 		return false
