@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/selection"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
 	"github.com/holdfast-gitops/holdfast/internal/access"
@@ -21,6 +22,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/app/leftout"
 	"github.com/holdfast-gitops/holdfast/internal/policy"
 	"github.com/holdfast-gitops/holdfast/internal/policy/survey"
+	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
 // Draft is a HoldPolicy that holdfast adopt would write.
@@ -86,17 +88,22 @@ func (r Adopter) Draft(ctx context.Context, appliers []app.Applier, selector lab
 // the user may not ask that, the status of the policy says it.
 func (r Adopter) barredNamespaces(ctx context.Context, appliers []app.Applier) (map[string]bool, error) {
 	user, err := survey.GitmirrorUser(ctx, r.Client)
-	barred := map[string]bool{}
+	var needed, lacking []remedy.Right
 	for _, a := range appliers {
-		for _, namespace := range []string{a.Namespace, a.PlatformNamespace()} {
-			if _, known := barred[namespace]; !known && user != "" && err == nil {
-				lacking, errReview := access.Lacking(ctx, r.Client, user, survey.RightsOfPolicy(namespace))
-				barred[namespace], err = len(lacking) > 0, errReview
-			}
-		}
+		needed = append(needed, survey.RightsOfPolicy(a.Namespace)...)
+		needed = append(needed, survey.RightsOfPolicy(a.PlatformNamespace())...)
+	}
+	if user != "" {
+		lacking, err = access.Lacking(ctx, r.Client, user, needed)
 	}
 	if err != nil && !apierrors.IsForbidden(err) {
 		return nil, err
+	}
+	barred := map[string]bool{}
+	for _, a := range appliers {
+		for _, namespace := range []string{a.Namespace, a.PlatformNamespace()} {
+			barred[namespace] = sets.New(survey.RightsOfPolicy(namespace)...).HasAny(lacking...)
+		}
 	}
 	return barred, nil
 }

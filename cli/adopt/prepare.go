@@ -53,9 +53,7 @@ func (r Adopter) prepare(ctx context.Context, appliers []app.Applier) ([]*policy
 	if err := r.checkAgeKeys(ctx, policy.OnlyPlanned(all)); err != nil {
 		return nil, err
 	}
-	for _, a := range all {
-		r.findChanges(ctx, a)
-	}
+	access.ForEach(all, func(a *policy.Adoption) { r.findChanges(ctx, a) })
 	granted, err := r.ReadGrants(ctx, policy.OnlyPlanned(all))
 	if err != nil {
 		return nil, err

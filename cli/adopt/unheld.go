@@ -3,6 +3,7 @@ package adopt
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/app"
 	"github.com/holdfast-gitops/holdfast/internal/app/leftout"
 	"github.com/holdfast-gitops/holdfast/internal/binding"
@@ -57,10 +59,11 @@ func FindUnheld(ctx context.Context, c client.Client, namespace string, skip fun
 			byNamespace[ref.Namespace] = append(byNamespace[ref.Namespace], ref)
 		}
 	}
-	var all []Unheld
-	for namespace, refs := range byNamespace {
-		all = append(all, explainUnheld(ctx, c, namespace, refs)...)
-	}
+	c = access.ReadingOnce(c) // each namespace needs the list of all apps
+	explained, _ := access.InParallel(slices.Collect(maps.Keys(byNamespace)), func(namespace string) ([]Unheld, error) {
+		return explainUnheld(ctx, c, namespace, byNamespace[namespace]), nil
+	})
+	all := slices.Concat(explained...)
 	slices.SortFunc(all, func(a, b Unheld) int { return strings.Compare(a.String(), b.String()) })
 	return all, nil
 }

@@ -39,14 +39,14 @@ type gatherer struct {
 
 // Gather adds to f all but the versions of the command and of Kubernetes. It needs the rights of an administrator.
 func Gather(ctx context.Context, c client.Client, f *Facts) error {
-	g := gatherer{c, f}
+	g := gatherer{access.ReadingOnce(c), f}
 	for _, step := range []func(context.Context) error{g.readKinds, g.readObjects, g.readWorkloads, g.readServices, g.readInjection, g.readAuditSecret, g.reviewRights, g.reviewNamedSecrets, g.reviewSecrets, g.readAccess, g.readHelm, g.readChat, g.readArgoCDSettings, g.readUnheld} {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
 	g.tryHolders(ctx)
-	g.probeAdmission(ctx)
+	gatherer{c, f}.probeAdmission(ctx) // it waits for a change
 	if g.Gitmirror != nil {
 		g.MissingHosts = access.ChartHostsOf(&g.Gitmirror.Workload).Missing(ctx, access.ReportedHosts(g.Targets))
 	}

@@ -112,9 +112,10 @@ func (g gatherer) mirrored() (scopes []remedy.Scope) {
 			scopes = append(scopes, scopesOf(strings.TrimPrefix(binding.SourceNamespace(&rule), "*"), r.APIGroups, r.Resources)...)
 		}
 	}
+	mapper := access.Remembering(g.client.RESTMapper())
 	// Only one of the groups of a rule must have a resource.
 	return slices.DeleteFunc(scopes, func(s remedy.Scope) bool {
-		found, _ := g.client.RESTMapper().ResourcesFor(schema.GroupVersionResource{Group: s.Group, Resource: s.Resource})
+		found, _ := mapper.ResourcesFor(schema.GroupVersionResource{Group: s.Group, Resource: s.Resource})
 		return !slices.ContainsFunc(found, func(r schema.GroupVersionResource) bool { return r.Group == s.Group })
 	})
 }

@@ -31,15 +31,11 @@ func SharedTargets(ctx context.Context, c client.Client, namespace string) ([]*v
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range names {
-			target := &v1alpha1.GitTarget{}
-			err := c.Get(ctx, client.ObjectKey{Namespace: home, Name: name}, target)
-			if access.Gone(err) {
-				continue
-			}
-			if err != nil {
-				return nil, access.Advise("get", GitTargetResource, home, err)
-			}
+		targets, err := getEach(ctx, c, home, names, &v1alpha1.GitTarget{})
+		if err != nil {
+			return nil, access.Advise("get", GitTargetResource, home, err)
+		}
+		for _, target := range targets {
 			admitted := target.Spec.AllowedCommitRequests
 			if namespace == "" || namespace == home || admitted != nil && binding.Selects(*admitted, namespace, nil) {
 				all = append(all, target)
@@ -115,14 +111,26 @@ func RulesIn(ctx context.Context, c client.Client, namespace string) ([]v1alpha1
 	if err != nil {
 		return nil, err
 	}
+	found, err := getEach(ctx, c, namespace, names, &v1alpha1.WatchRule{})
 	var rules []v1alpha1.WatchRule
-	for _, name := range names {
-		var rule v1alpha1.WatchRule
-		if err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &rule); err == nil {
-			rules = append(rules, rule)
-		} else if !access.Gone(err) {
-			return nil, err
-		}
+	for _, rule := range found {
+		rules = append(rules, *rule)
 	}
-	return rules, nil
+	return rules, err
+}
+
+// getEach returns the objects of a namespace that have these names, and leaves out those that do not exist. empty gives their kind.
+func getEach[T client.Object](ctx context.Context, c client.Client, namespace string, names []string, empty T) ([]T, error) {
+	found, err := access.InParallel(names, func(name string) ([]T, error) {
+		o := empty.DeepCopyObject().(T)
+		err := c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, o)
+		if access.Gone(err) {
+			return nil, nil
+		}
+		return []T{o}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(found...), nil
 }

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
 	authorizationv1 "k8s.io/api/authorization/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/internal/remedy"
 )
 
-// reviewsAtOnce limits the requests to the API server.
-const reviewsAtOnce = 16
+// manyNamespaces is the number of namespaces from which a right is first reviewed for the whole cluster.
+const manyNamespaces = 10
 
 // Lacking asks the API server which of the rights a user does not have.
 func Lacking(ctx context.Context, c client.Client, user string, rights []remedy.Right) ([]remedy.Right, error) {
@@ -45,37 +45,57 @@ func CallerLacks(ctx context.Context, c client.Client, rights ...remedy.Right) (
 	})
 }
 
-// denied reviews several rights at a time, and returns those that are not allowed.
-func denied(rights []remedy.Right, allows func(*authorizationv1.ResourceAttributes) (bool, error)) (lacking []remedy.Right, _ error) {
-	allowed := make([]bool, len(rights))
-	var asking errgroup.Group
-	asking.SetLimit(reviewsAtOnce)
-	for i, r := range rights {
-		resource, subresource, _ := strings.Cut(r.Resource, "/")
-		asking.Go(func() (err error) {
-			allowed[i], err = allows(&authorizationv1.ResourceAttributes{
-				Namespace: r.Namespace, Verb: r.Verb, Group: r.Group, Resource: resource, Subresource: subresource, Name: r.Name,
-			})
-			return err
-		})
+// reviewer asks the API server whether a user has a right.
+type reviewer func(*authorizationv1.ResourceAttributes) (bool, error)
+
+// denied returns the rights that are not allowed. A right for the whole cluster includes each namespace, and so saves their reviews.
+func denied(rights []remedy.Right, allows reviewer) ([]remedy.Right, error) {
+	everywhere := func(r remedy.Right) remedy.Right {
+		r.Namespace = ""
+		return r
 	}
-	if err := asking.Wait(); err != nil {
-		return nil, err
-	}
-	for i, r := range rights {
-		if !allowed[i] {
-			lacking = append(lacking, r)
+	var common []remedy.Right
+	namespaces := map[remedy.Right]int{}
+	for r := range sets.New(rights...) {
+		if namespaces[everywhere(r)]++; namespaces[everywhere(r)] == manyNamespaces {
+			common = append(common, everywhere(r))
 		}
 	}
-	return lacking, nil
+	inCluster, err := allows.granted(common)
+	if err != nil {
+		return nil, err
+	}
+	open := slices.DeleteFunc(slices.Clone(rights), func(r remedy.Right) bool { return inCluster[everywhere(r)] })
+	granted, err := allows.granted(sets.New(open...).UnsortedList())
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(open, func(r remedy.Right) bool { return granted[r] }), nil
+}
+
+// granted reports for each right whether it is allowed.
+func (allows reviewer) granted(rights []remedy.Right) (map[remedy.Right]bool, error) {
+	answers, err := InParallel(rights, func(r remedy.Right) (bool, error) {
+		resource, subresource, _ := strings.Cut(r.Resource, "/")
+		return allows(&authorizationv1.ResourceAttributes{
+			Namespace: r.Namespace, Verb: r.Verb, Group: r.Group, Resource: resource, Subresource: subresource, Name: r.Name,
+		})
+	})
+	granted := map[remedy.Right]bool{}
+	for i, r := range rights {
+		granted[r] = answers[i]
+	}
+	return granted, err
 }
 
 // Unreadable returns the scopes that a user may not list and watch.
 func Unreadable(ctx context.Context, c client.Client, user string, scopes []remedy.Scope) ([]remedy.Scope, error) {
 	var rights []remedy.Right
+	seen := map[remedy.Scope]bool{}
 	for _, s := range scopes {
-		if list := (remedy.Right{Scope: s, Verb: "list"}); !slices.Contains(rights, list) {
-			rights = append(rights, list, remedy.Right{Scope: s, Verb: "watch"})
+		if !seen[s] {
+			seen[s] = true
+			rights = append(rights, remedy.Right{Scope: s, Verb: "list"}, remedy.Right{Scope: s, Verb: "watch"})
 		}
 	}
 	lacking, err := Lacking(ctx, c, user, rights)

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
+	"github.com/holdfast-gitops/holdfast/internal/access"
 	"github.com/holdfast-gitops/holdfast/internal/app"
 	"github.com/holdfast-gitops/holdfast/internal/app/gitsource"
 	"github.com/holdfast-gitops/holdfast/internal/app/leftout"
@@ -181,6 +182,7 @@ func kustomizations(ctx context.Context, c client.Client, in scope) (all []app.A
 	}
 	sources := map[client.ObjectKey]*sourcev1.GitRepository{}
 	ofFolders := app.FolderReaders{}
+	var inScope []*kustomizev1.Kustomization
 	for _, k := range withPossibleReaders(listed.Items, in) {
 		if !k.DeletionTimestamp.IsZero() {
 			continue
@@ -204,11 +206,9 @@ func kustomizations(ctx context.Context, c client.Client, in scope) (all []app.A
 		if client.IgnoreNotFound(err) != nil {
 			a.Obstacle = &leftout.Cause{Code: leftout.Unreadable, Object: "its GitRepository", Detail: err.Error()}
 		}
-		if err := readReleases(ctx, c, &a, &k); err != nil && a.Obstacle == nil {
-			a.Obstacle = &leftout.Cause{Code: leftout.Unreadable, Detail: err.Error()}
-		}
-		all = append(all, a)
+		all, inScope = append(all, a), append(inScope, &k)
 	}
+	readReleases(ctx, c, all, inScope)
 	ofFolders.Tell(all)
 	return all, nil
 }
@@ -302,20 +302,32 @@ func serverAccounts(ctx context.Context, c client.Client, namespace string) ([]s
 	return accounts, nil
 }
 
-// readReleases adds the kinds that the HelmReleases of a Kustomization have installed, as far as the user may read them.
-func readReleases(ctx context.Context, c client.Client, a *app.Applier, k *kustomizev1.Kustomization) error {
-	for _, o := range ownership.Inventory(k) {
-		if o.Group != app.HelmRelease.Group || o.Kind != app.HelmRelease.Kind || k.Spec.KubeConfig != nil {
-			continue
-		}
-		release := &unstructured.Unstructured{}
-		release.SetGroupVersionKind(app.HelmRelease.WithVersion(o.Version))
-		switch err := c.Get(ctx, client.ObjectKey{Namespace: o.Namespace, Name: o.Name}, release); {
-		case err == nil:
-			a.AddRelease(release)
-		case !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err):
-			return fmt.Errorf("read HelmRelease %s/%s: %w", o.Namespace, o.Name, err)
+// readReleases adds the kinds that the HelmReleases of each applier have installed, as far as the user may read them.
+// kustomizations has the object of each applier, in the same order.
+func readReleases(ctx context.Context, c client.Client, appliers []app.Applier, kustomizations []*kustomizev1.Kustomization) {
+	type release struct {
+		applier *app.Applier
+		name    client.ObjectKey
+		live    unstructured.Unstructured
+		err     error
+	}
+	var releases []*release
+	for i, k := range kustomizations {
+		for _, o := range ownership.Inventory(k) {
+			if o.Group == app.HelmRelease.Group && o.Kind == app.HelmRelease.Kind && k.Spec.KubeConfig == nil {
+				r := &release{applier: &appliers[i], name: client.ObjectKey{Namespace: o.Namespace, Name: o.Name}}
+				r.live.SetGroupVersionKind(app.HelmRelease.WithVersion(o.Version))
+				releases = append(releases, r)
+			}
 		}
 	}
-	return nil
+	access.ForEach(releases, func(r *release) { r.err = c.Get(ctx, r.name, &r.live) })
+	for _, r := range releases {
+		switch {
+		case r.err == nil:
+			r.applier.AddRelease(&r.live)
+		case !apierrors.IsNotFound(r.err) && !apierrors.IsForbidden(r.err) && r.applier.Obstacle == nil:
+			r.applier.Obstacle = &leftout.Cause{Code: leftout.Unreadable, Detail: fmt.Sprintf("read HelmRelease %s: %v", r.name, r.err)}
+		}
+	}
 }

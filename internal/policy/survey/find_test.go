@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	kustomizev1 "github.com/fluxcd/kustomize-controller/api/v1"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -47,10 +48,9 @@ func TestATeamsHelmReleaseAddsNoForeignNamespace(t *testing.T) {
 		release.SetGroupVersionKind(app.HelmRelease.WithVersion("v2"))
 		release.SetNamespace(row.home)
 		release.SetName("cart")
-		applier := app.OfKustomization(&d.K, nil, &d.G)
-		if err := readReleases(t.Context(), fake.NewClientBuilder().WithObjects(release).Build(), &applier, &d.K); err != nil {
-			t.Fatal(err)
-		}
+		appliers := []app.Applier{app.OfKustomization(&d.K, nil, &d.G)}
+		readReleases(t.Context(), fake.NewClientBuilder().WithObjects(release).Build(), appliers, []*kustomizev1.Kustomization{&d.K})
+		applier := appliers[0]
 
 		a := d.PlanUnderPolicy(t, applier)
 
