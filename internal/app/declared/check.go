@@ -14,7 +14,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/render"
 )
 
-// ahead is how many appliers are checked at once. Their results are reported in order.
+// ahead is how many appliers or overlays are checked at once. Their results are reported in order.
 const ahead = 4
 
 // Reporter follows a check.
@@ -43,19 +43,13 @@ func (c Checkout) Check(r *render.Renderer, report Reporter) (err error) {
 		return err
 	}
 	distinct := append(distinctOf(all), unnamed...)
-	checks := make([]func() (Applier, error), len(distinct))
-	for i, one := range distinct {
+	result := checkAhead(distinct, func(one instance) (Applier, error) {
 		one.syncsChildren = slices.ContainsFunc(all, one.hasValuesOf)
-		checks[i] = sync.OnceValues(func() (Applier, error) { return c.checkApplier(r, one) })
-	}
-	started := 0
+		return c.checkApplier(r, one)
+	})
 	for i, one := range distinct {
-		for ; started < min(i+ahead, len(checks)); started++ {
-			check := checks[started]
-			go func() { _, _ = check() }() // the loop gets the same result
-		}
 		report.Begin(cmp.Or(one.name(), one.layout.Folder), i+1, len(distinct))
-		judged, err := checks[i]()
+		judged, err := result(i)
 		if err != nil {
 			return err
 		}
@@ -68,6 +62,22 @@ func (c Checkout) Check(r *render.Renderer, report Reporter) (err error) {
 		return c.checkFolders(r, report, unnamed)
 	}
 	return nil
+}
+
+// checkAhead returns a function that waits for the check of the item at an index. Each call also begins the checks of the next items.
+func checkAhead[T any](items []T, check func(T) (Applier, error)) func(int) (Applier, error) {
+	checks := make([]func() (Applier, error), len(items))
+	for i, item := range items {
+		checks[i] = sync.OnceValues(func() (Applier, error) { return check(item) })
+	}
+	started := 0
+	return func(i int) (Applier, error) {
+		for ; started < min(i+ahead, len(checks)); started++ {
+			check := checks[started]
+			go func() { _, _ = check() }() // a later call gets the same result
+		}
+		return checks[i]()
+	}
 }
 
 // distinctOf returns the first instance of each key.
@@ -84,21 +94,35 @@ func distinctOf(all []instance) (distinct []instance) {
 
 // checkFolders judges the folder, and then each of its overlays. The charts have been judged already.
 func (c Checkout) checkFolders(r *render.Renderer, report Reporter, charts []instance) error {
-	folders := []string{c.Folder}
-	for i := 0; i < len(folders); i++ {
-		report.Begin(folders[i], i+1, len(folders))
-		judged := Applier{Folder: folders[i]}
-		s, err := c.judge(r, instance{applier: applier{settings: render.Settings{Loose: folders[i] == "."}}}, &judged)
-		if err != nil {
+	report.Begin(c.Folder, 1, 1)
+	judged, overlays, err := c.checkFolder(r, c.Folder, charts)
+	if err != nil {
+		return err
+	}
+	report.Done(judged)
+	result := checkAhead(overlays, func(overlay string) (Applier, error) {
+		judged, _, err := c.checkFolder(r, overlay, charts)
+		return judged, err
+	})
+	for i, overlay := range overlays {
+		report.Begin(overlay, i+2, len(overlays)+1)
+		if judged, err = result(i); err != nil {
 			return err
 		}
-		if s != nil {
-			folders = slices.Insert(folders, i+1, s.Overlays...)
-		}
-		judged.Omitted = slices.DeleteFunc(judged.Omitted, func(cause Cause) bool { return cause.Code == render.Chart && isApplied(path.Dir(cause.File), charts) })
 		report.Done(judged)
 	}
 	return nil
+}
+
+// checkFolder judges a folder that no applier names. Only the root can have overlays.
+func (c Checkout) checkFolder(r *render.Renderer, folder string, charts []instance) (judged Applier, overlays []string, _ error) {
+	judged.Folder = folder
+	s, err := c.judge(r, instance{applier: applier{settings: render.Settings{Loose: folder == "."}}}, &judged)
+	if s != nil {
+		overlays = s.Overlays
+	}
+	judged.Omitted = slices.DeleteFunc(judged.Omitted, func(cause Cause) bool { return cause.Code == render.Chart && isApplied(path.Dir(cause.File), charts) })
+	return judged, overlays, err
 }
 
 func (c Checkout) checkApplier(r *render.Renderer, one instance) (Applier, error) {
