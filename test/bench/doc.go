@@ -153,6 +153,19 @@
 // triggers as -held says, each with a GitTarget. No program of Holdfast runs: bench writes the status of long use, with 20 operations, 50
 // edits and 100 files. kubectl has its cache of discovery from the first round.
 //
+// # Commands
+//
+// The part commands times `holdfast` from the start of the process to its end, with 5 and with -held apps, each size in a world of its
+// own. A relay on the loopback interface counts the requests to the API server, and delays each by 30 ms. CPU time is that of the
+// command and its child processes. No round warms up. The chart is installed, but none of its pods runs.
+//
+// Each app has a namespace with its Kustomization, and each second one has a HelmRelease. All share one repository. No Flux runs:
+// bench writes the inventories, and only ConfigMaps and HelmReleases are live. check, adopt --dry-run and doctor run before any hold.
+// Each app then gets a trigger, a GitTarget and a WatchRule as in the part status, for doctor, why and the page. An editor of all apps may
+// get these by name, and may list none. The page comes from a holder that does not lead; its row has that holder's CPU time and no delay.
+//
+// undo takes back a real edit of a further app. gitmirror sees only that app, so the row leaves out what the others cost gitmirror.
+//
 // # Targets
 //
 // gitmirror with its default flags and 10 or 100 GitTargets, in a world of its own without audit. They share one GitProvider and have no

@@ -50,7 +50,11 @@ func (b *bench) overview(ctx context.Context, w *cluster.World, us users) error 
 		return err
 	}
 	say("status: making %d triggers, each with a GitTarget", b.held)
-	if err := us.each(b.held, func(c client.Client, i int) error { return createUsed(ctx, c, fmt.Sprintf("web-%03d", i)) }); err != nil {
+	err = us.each(b.held, func(c client.Client, i int) error {
+		trigger, target := triggerAndTarget(overviewTeam, fmt.Sprintf("web-%03d", i))
+		return createUsed(ctx, c, trigger, target)
+	})
+	if err != nil {
 		return err
 	}
 	lists := func(program string, args ...string) contestant {
@@ -73,15 +77,21 @@ func (b *bench) overview(ctx context.Context, w *cluster.World, us users) error 
 	return err
 }
 
-// createUsed creates a trigger and its GitTarget with the status of long use: their histories are full.
-func createUsed(ctx context.Context, c client.Client, name string) error {
-	meta, now, commit := metav1.ObjectMeta{Namespace: overviewTeam, Name: name}, metav1.Now(), strings.Repeat("c0ffee42", 5)
+// triggerAndTarget returns a trigger and its GitTarget, for a Kustomization of the same name.
+func triggerAndTarget(namespace, name string) (*v1alpha1.FluxTrigger, *v1alpha1.GitTarget) {
+	meta := metav1.ObjectMeta{Namespace: namespace, Name: name}
 	trigger := &v1alpha1.FluxTrigger{ObjectMeta: meta, Spec: v1alpha1.FluxTriggerSpec{
-		KustomizationRef: v1alpha1.NamespacedReference{Namespace: overviewTeam, Name: name},
+		KustomizationRef: v1alpha1.NamespacedReference{Namespace: namespace, Name: name},
 	}}
 	target := &v1alpha1.GitTarget{ObjectMeta: meta, Spec: v1alpha1.GitTargetSpec{
 		GitProviderRef: v1alpha1.LocalReference{Name: "repo"}, Branch: "main", ApplyTriggerRef: &v1alpha1.ApplyTriggerReference{Kind: "FluxTrigger", Name: name},
 	}}
+	return trigger, target
+}
+
+// createUsed creates a trigger and its GitTarget with the status of long use: their histories are full.
+func createUsed(ctx context.Context, c client.Client, trigger *v1alpha1.FluxTrigger, target *v1alpha1.GitTarget) error {
+	name, now, commit := target.Name, metav1.Now(), strings.Repeat("c0ffee42", 5)
 	ofTrigger, ofTarget := v1alpha1.TriggerStatus{AtRest: &v1alpha1.Rest{Commit: commit}}, v1alpha1.GitTargetStatus{Commit: commit}
 	for _, condition := range []v1alpha1.ConditionType{v1alpha1.ConditionReady, v1alpha1.ConditionConfigured, v1alpha1.ConditionHeld, v1alpha1.ConditionHolderAvailable} {
 		status.Set(&ofTrigger.Conditions, condition, metav1.ConditionTrue, v1alpha1.ReasonSucceeded, 1, now.Time, "Kustomization %s is held", name)
