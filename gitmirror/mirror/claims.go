@@ -33,10 +33,8 @@ func (m *Mirror) Claimable(ctx context.Context, names []types.NamespacedName) ru
 // EndUnclaimable ends a staying edit that Argo CD cannot keep, if the target has it.
 func (m *Mirror) EndUnclaimable(name types.NamespacedName, stay run.Unclaimable) {
 	if r := m.running(name); r != nil {
-		r.own(func() {
-			if r.state.Ledger.EndUnclaimable(object.Referred(stay.Object), stay.Edit, stay.Why, time.Now()) {
-				m.news.Add(news{target: name})
-			}
+		r.change(func() bool {
+			return r.state.Ledger.EndUnclaimable(object.Referred(stay.Object), stay.Edit, stay.Why, time.Now())
 		})
 	}
 }

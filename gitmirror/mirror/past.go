@@ -29,17 +29,20 @@ type deletion struct {
 	at   time.Time
 }
 
-// memory is what the goroutines of a target note for the plans of the branch worker, and for Unfetched. No step depends on it.
+// memory is what the goroutines of a target note for the plans of the branch worker, for Unfetched, and for stateBefore.
 type memory struct {
 	substitutes *secrets.Known
 	sawFlux     atomic.Bool // an object had Flux's labels before it changed
 	deleted     *lru.Cache[object.Identity, deletion]
 	sighted     atomic.Pointer[sighting] // the newest commit of the Fetcher
+
+	deletedOfCharts *lru.Cache[object.Identity, deletedObject] // that have not come back; see remade.go
 }
 
 func newMemory() *memory {
 	deleted, _ := lru.New[object.Identity, deletion](maxDeleted) // it fails only for a size below 1
-	return &memory{substitutes: secrets.New(), deleted: deleted}
+	deletedOfCharts, _ := lru.New[object.Identity, deletedObject](maxDeletedOfCharts)
+	return &memory{substitutes: secrets.New(), deleted: deleted, deletedOfCharts: deletedOfCharts}
 }
 
 // saw notes the state before a change. old may be nil. secret reports whether the change may take a secret out of the cluster.

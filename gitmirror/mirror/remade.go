@@ -1,8 +1,6 @@
 package mirror
 
 import (
-	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -11,7 +9,6 @@ import (
 	"github.com/holdfast-gitops/holdfast/gitmirror/watch"
 	"github.com/holdfast-gitops/holdfast/internal/capture"
 	"github.com/holdfast-gitops/holdfast/internal/capture/fact"
-	"github.com/holdfast-gitops/holdfast/internal/object"
 )
 
 // To change an immutable field, such as the claim template of a StatefulSet, a user deletes the object and creates it again. An object of
@@ -25,38 +22,16 @@ const (
 	maxDeletedOfCharts = 64
 )
 
-// deletedOfCharts has the objects of charts that were deleted and have not come back, oldest first. The zero value is ready for use.
-type deletedOfCharts struct {
-	mu      sync.Mutex
-	objects []deletedObject
-}
-
 type deletedObject struct {
 	last *unstructured.Unstructured
 	at   time.Time
 }
 
-func (d *deletedOfCharts) add(last *unstructured.Unstructured, now time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.objects = append(d.objects, deletedObject{last, now})
-	d.objects = slices.Delete(d.objects, 0, max(0, len(d.objects)-maxDeletedOfCharts))
-}
-
-func (d *deletedOfCharts) forget(id object.Identity) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.objects = slices.DeleteFunc(d.objects, func(o deletedObject) bool { return capture.IdentityOf(o.last) == id })
-}
-
 // replacedBy returns the deleted object that a user has made again with a new one, or nil.
-func (d *deletedOfCharts) replacedBy(created *unstructured.Unstructured, now time.Time) *unstructured.Unstructured {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, o := range d.objects {
-		if now.Sub(o.at) < remadeWithin && capture.Remakes(o.last, created) {
-			return o.last
-		}
+func (m *memory) replacedBy(created *unstructured.Unstructured, now time.Time) *unstructured.Unstructured {
+	deleted, known := m.deletedOfCharts.Peek(capture.IdentityOf(created))
+	if known && now.Sub(deleted.at) < remadeWithin && capture.Remakes(deleted.last, created) {
+		return deleted.last
 	}
 	return nil
 }
@@ -67,15 +42,15 @@ func (r *running) stateBefore(ev watch.Event) *unstructured.Unstructured {
 	t := r.target.Load()
 	switch ev.Type {
 	case watch.Added:
-		defer r.deleted.forget(capture.IdentityOf(ev.New))
-		if last := r.deleted.replacedBy(ev.New, time.Now()); last != nil {
+		defer r.memory.deletedOfCharts.Remove(capture.IdentityOf(ev.New))
+		if last := r.memory.replacedBy(ev.New, time.Now()); last != nil {
 			return last
 		}
 		return r.renderedInPlaceOf(t, ev.New)
 	case watch.Deleted:
 		mayHaveDocument := t.MayBeOfChart(ev.Old)
 		if t.WritesValuesOf(ev.Old) && (!mayHaveDocument || !r.asNeighbour(t).Has(capture.IdentityOf(ev.Old))) {
-			r.deleted.add(ev.Old, time.Now())
+			r.memory.deletedOfCharts.Add(capture.IdentityOf(ev.Old), deletedObject{ev.Old, time.Now()})
 		}
 	default:
 	}
@@ -107,6 +82,6 @@ func (r *running) forgetPruned(c target.Change, by *fact.Fact) {
 		return
 	}
 	if _, skip := r.target.Load().Decide(c.Candidate, by); skip != "" {
-		r.deleted.forget(c.Intent().Object)
+		r.memory.deletedOfCharts.Remove(c.Intent().Object)
 	}
 }

@@ -42,7 +42,6 @@ type running struct {
 	finished sync.Once      // a removal and a stop may both call finish
 
 	inspection inspection
-	deleted    deletedOfCharts
 	dryRuns    dryRuns
 
 	passing        sync.Mutex                    // keeps the order of the edits that passOnEdits sends
@@ -125,6 +124,15 @@ func (r *running) own(f func()) bool {
 	case <-r.ended:
 		return false
 	}
+}
+
+// change has the owner call f, which reports whether it has changed the state. If so, the target has news.
+func (r *running) change(f func() bool) {
+	r.own(func() {
+		if f() {
+			r.mirror.news.Add(news{target: r.name})
+		}
+	})
 }
 
 // end ends the target. When it returns, the owner does nothing any more.

@@ -33,11 +33,9 @@ func (r *running) checkStays(ctx context.Context, all helm.Releases, edit ledger
 	}
 	r.logUnlessEnded(r.ctx, err, "cannot find out whether Git has a refused edit that stays")
 	agrees := r.agreement(deployed.Rendered, live)
-	r.own(func() {
+	r.change(func() bool {
 		r.state.Ledger.NoteRefusalCheck(edit, false, time.Now())
-		if r.state.Ledger.NoteDeployedFields(edit, live, agrees, time.Now()) {
-			r.mirror.news.Add(news{target: r.name})
-		}
+		return r.state.Ledger.NoteDeployedFields(edit, live, agrees, time.Now())
 	})
 	for _, q := range edit.StayQueries() {
 		err := errors.Join(r.checkManifestAtEdit(ctx, all, q, edit.Since, live), r.checkCommits(ctx, q, live))
@@ -57,11 +55,7 @@ func (r *running) checkLeftByRelease(ctx context.Context, all helm.Releases, edi
 		return
 	}
 	agrees := r.agreement(deployed.Rendered, live)
-	r.own(func() {
-		if r.state.Ledger.NoteLeftByRelease(edit, live, agrees, time.Now()) {
-			r.mirror.news.Add(news{target: r.name})
-		}
-	})
+	r.change(func() bool { return r.state.Ledger.NoteLeftByRelease(edit, live, agrees, time.Now()) })
 }
 
 // agreement compares a manifest with its live object. A nil manifest agrees in no field.
@@ -89,11 +83,7 @@ func (r *running) checkManifestAtEdit(ctx context.Context, all helm.Releases, q 
 	if err != nil || !isFinal {
 		return err
 	}
-	r.own(func() {
-		if r.state.Ledger.NoteManifestAtEdit(q, manifest) {
-			r.mirror.news.Add(news{target: r.name})
-		}
-	})
+	r.change(func() bool { return r.state.Ledger.NoteManifestAtEdit(q, manifest) })
 	return nil
 }
 
@@ -120,11 +110,7 @@ func (r *running) checkCommits(ctx context.Context, q ledger.StayQuery, live *un
 			commits = append(commits, r.agreement(manifest, live))
 		}
 	}
-	r.own(func() {
-		if r.state.Ledger.NoteCommits(q, tip, commits, live, time.Now()) {
-			r.mirror.news.Add(news{target: r.name})
-		}
-	})
+	r.change(func() bool { return r.state.Ledger.NoteCommits(q, tip, commits, live, time.Now()) })
 	return nil
 }
 

@@ -61,7 +61,7 @@ func (l *lookout) advised() warning.Target {
 		return b, nil
 	}
 	return warning.Target{Spec: t.Spec, Snapshot: *l.snapshot.Load(), Uneditable: l.inspection.list.Load(), Live: t.object,
-		Records: l.records, HasRoomToStay: l.hasRoomToStay, Look: look, Autoscalers: l.autoscalers, ReplacedBy: l.deleted.replacedBy}
+		Records: l.records, HasRoomToStay: l.hasRoomToStay, Look: look, Autoscalers: l.autoscalers, ReplacedBy: l.memory.replacedBy}
 }
 
 // records returns the edits of an object. The owner waits for no other part, so it answers at once.

@@ -1,11 +1,11 @@
 package pull
 
 import (
-	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
 	"github.com/opencontainers/go-digest"
+
+	"github.com/holdfast-gitops/holdfast/internal/recent"
 )
 
 const maxAnswers = 4096
@@ -13,10 +13,8 @@ const maxAnswers = 4096
 // cache keeps each archive once, by its digest. It gives one out only for the key of a pull that has received it. Otherwise
 // an index could name the digest of another team's private chart.
 type cache struct {
-	mu       sync.Mutex
-	answers  *simplelru.LRU[digest.Digest, answer] // by the key of a pull
-	archives *simplelru.LRU[digest.Digest, []byte]
-	free     int // bytes
+	answers  *recent.Cache[digest.Digest, answer] // by the key of a pull
+	archives *recent.Cache[digest.Digest, []byte]
 }
 
 // answer is what a repository has given, and when.
@@ -26,16 +24,14 @@ type answer struct {
 }
 
 func newCache(maxBytes int) *cache {
-	c := &cache{free: maxBytes}
-	c.answers, _ = simplelru.NewLRU[digest.Digest, answer](maxAnswers, nil) // it fails only for a size below 1
-	c.archives, _ = simplelru.NewLRU(maxAnswers, func(_ digest.Digest, archive []byte) { c.free += len(archive) })
-	return c
+	return &cache{
+		answers:  recent.NewCounted[digest.Digest, answer](maxAnswers),
+		archives: recent.New[digest.Digest](maxAnswers, maxBytes, func(archive []byte) int { return len(archive) }),
+	}
 }
 
 // get returns the archive for a key and the time of its pull, or nil.
 func (c *cache) get(key digest.Digest) ([]byte, time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	known, _ := c.answers.Get(key)
 	archive, _ := c.archives.Get(known.archive)
 	return archive, known.at
@@ -44,13 +40,6 @@ func (c *cache) get(key digest.Digest) ([]byte, time.Time) {
 // add keeps an archive. To make room, it drops those that were not used for the longest time.
 func (c *cache) add(key digest.Digest, archive []byte, now time.Time) {
 	sum := digest.FromBytes(archive)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.answers.Add(key, answer{archive: sum, at: now})
-	c.archives.Remove(sum)
 	c.archives.Add(sum, archive)
-	c.free -= len(archive)
-	for c.free < 0 {
-		c.archives.RemoveOldest()
-	}
+	c.answers.Add(key, answer{archive: sum, at: now})
 }
