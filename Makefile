@@ -295,7 +295,7 @@ histories: ## Play random histories of edits, pushes and faults, and check the p
 	@if [ -n "$$HISTORY" ]; then exec bin/histories "$$HISTORY"; else exec bin/histories 1-100 outage-100 local-100 flux-local-100 stay-100 typed-100 yield-100; fi
 
 .PHONY: bench
-bench: ## Measure edits, pushes and a fleet of 500 beside git, Flux and Argo CD alone; 90 minutes or more on two idle cores
+bench: ## Measure edits, pushes and a fleet of 500 beside git, Flux and Argo CD alone; three hours on two idle cores
 	@echo '== benchmarks against a real control plane and real Flux'
 	@$(GO) -C test run ./bench
 	@echo '== 1,000 edits and 5,000 new objects, beside the git command'

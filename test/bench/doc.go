@@ -79,7 +79,9 @@
 //   - quiet: each app has one ConfigMap. Nobody pushes or edits for ten intervals, in which a held app runs once.
 //   - day: each app has ten ConfigMaps. Four of twenty intervals, one after the other, are working hours. Each of these has three pushes
 //     to single apps and an edit, and the last one also has a push to all objects of all apps.
-//   - busy: each app has ten ConfigMaps, and each of four intervals has a push to a single app.
+//   - busy: each app has ten ConfigMaps, and each of three intervals has a push to a single app.
+//
+// The interval of day and busy is at least three minutes, because two cores cannot do their work faster.
 //
 // The part quietapps has Applications with one ConfigMap each, which Argo CD refreshes at that interval, with self-heal. There is only one
 // Argo CD, so they are measured alone for three intervals, and then held.

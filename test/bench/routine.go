@@ -13,11 +13,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
+// workingInterval is the shortest interval in which two cores can do the work of both fleets, if there are pushes.
+const workingInterval = 3 * time.Minute
+
 // routine is what a team does with a fleet of Kustomizations during some of their intervals.
 type routine struct {
 	name      string // in the names of namespaces
 	what      string // in the table
 	objects   int    // of each app
+	interval  time.Duration
 	intervals int
 	goal      float64                   // the CPU time of the held fleet, against Flux alone; 0: none
 	work      func(interval int) []task // they are spread evenly over that interval; nil: nothing happens
@@ -32,7 +36,7 @@ func (b *bench) quietKustomizations(ctx context.Context) error {
 	if b.interval > time.Minute { // the idle use of Holdfast counts for more
 		goal = 0.8
 	}
-	return b.compareRoutine(ctx, routine{name: "quiet", what: "a quiet fleet", objects: 1, intervals: b.roundsOr(10), goal: goal})
+	return b.compareRoutine(ctx, routine{name: "quiet", what: "a quiet fleet", objects: 1, interval: b.interval, intervals: b.roundsOr(10), goal: goal})
 }
 
 // day compares twenty intervals, of which four are working hours.
@@ -48,13 +52,15 @@ func (b *bench) day(ctx context.Context) error {
 		}
 		return tasks
 	}
-	return b.compareRoutine(ctx, routine{name: "day", what: "a day", objects: objects, intervals: 20, goal: 0.5, work: work})
+	interval := max(b.interval, workingInterval)
+	return b.compareRoutine(ctx, routine{name: "day", what: "a day", objects: objects, interval: interval, intervals: 20, goal: 0.5, work: work})
 }
 
 // busy compares a repository with a push in each interval. Each push changes the revision, so the holder skips no interval.
 func (b *bench) busy(ctx context.Context) error {
 	work := func(int) []task { return []task{(*fleet).pushToOne} }
-	return b.compareRoutine(ctx, routine{name: "busy", what: "a push in each interval", objects: 10, intervals: b.roundsOr(4), work: work})
+	interval := max(b.interval, workingInterval)
+	return b.compareRoutine(ctx, routine{name: "busy", what: "a push in each interval", objects: 10, interval: interval, intervals: b.roundsOr(3), work: work})
 }
 
 // compareRoutine plays a routine in both worlds at the same time.
@@ -62,7 +68,7 @@ func (b *bench) compareRoutine(ctx context.Context, r routine) error {
 	if _, err := b.siteOfFluxAlone(ctx); err != nil {
 		return err
 	}
-	if err := b.calibrateBoth(ctx, b.interval/10); err != nil { // before Holdfast starts, so that its idle use counts
+	if err := b.calibrateBoth(ctx, r.interval/10); err != nil { // before Holdfast starts, so that its idle use counts
 		return err
 	}
 	held, alone, err := b.twinFleets(ctx, r.name, b.siblings)
@@ -71,23 +77,23 @@ func (b *bench) compareRoutine(ctx context.Context, r routine) error {
 	}
 	fleets := []*fleet{held, alone}
 	for _, f := range fleets {
-		if err := f.prepare(ctx, r.objects, b.interval); err != nil {
+		if err := f.prepare(ctx, r.objects, r.interval); err != nil {
 			return err
 		}
 	}
-	say("%s: %d intervals of %s, after %s", r.what, r.intervals, b.interval, settlesIn)
+	say("%s: %d intervals of %s, after %s", r.what, r.intervals, r.interval, settlesIn)
 	costs, errs := make([]cost, len(fleets)), make([]error, len(fleets))
 	var running sync.WaitGroup
 	for i, f := range fleets {
 		running.Go(func() {
-			costs[i], errs[i] = f.meter.measureSpan(ctx, func() error { return f.play(ctx, r, b.interval) })
+			costs[i], errs[i] = f.meter.measureSpan(ctx, func() error { return f.play(ctx, r) })
 		})
 	}
 	running.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	what := fmt.Sprintf("%s, %d Kustomizations with %s each, an interval of %s", r.what, b.siblings, count(r.objects), b.interval)
+	what := fmt.Sprintf("%s, %d Kustomizations with %s each, an interval of %s", r.what, b.siblings, count(r.objects), r.interval)
 	b.table.addSpans(what, costs[0].per(r.intervals), costs[1].per(r.intervals), r.goal)
 	return nil
 }
@@ -105,9 +111,10 @@ func (f *fleet) prepare(ctx context.Context, objects int, interval time.Duration
 	})
 }
 
-// play returns when the last interval of a routine has ended. A task that takes too long delays the next one.
-func (f *fleet) play(ctx context.Context, r routine, interval time.Duration) error {
-	begin := time.Now()
+// play returns when the last interval of a routine has ended. It fails if a task ends over an interval late, because the two sides
+// would then do different work.
+func (f *fleet) play(ctx context.Context, r routine) error {
+	begin, interval := time.Now(), r.interval
 	for i := 0; r.work != nil && i < r.intervals; i++ {
 		tasks := r.work(i)
 		for j, do := range tasks {
@@ -117,6 +124,9 @@ func (f *fleet) play(ctx context.Context, r routine, interval time.Duration) err
 			}
 			if _, err := do(f, ctx); err != nil {
 				return err
+			}
+			if late := time.Since(due); late > interval {
+				return fmt.Errorf("a task of %s has ended %s after its time; choose a longer -interval, or an idle machine", f.Name, late.Round(time.Second))
 			}
 		}
 	}
