@@ -79,13 +79,14 @@ func setOnTrigger(t v1alpha1.Trigger, spec v1alpha1.HoldPolicySpec) {
 	}
 }
 
-// chosenOnPush returns spec.onPush of a trigger, unless it is a RunIfTouched that only Holdfast has written. Stored triggers have
-// that as a default. Without it, a trigger skips the same pushes, but runs if a required check waits for its commit status.
+// chosenOnPush returns spec.onPush of a trigger, unless it is a stored default that lets a required check wait: a RunIfTouched that
+// only Holdfast has written, while an Alert sets the app's commit status.
 func chosenOnPush(t *v1alpha1.FluxTrigger) v1alpha1.OnPush {
 	owners := managed.Owners(t, "spec", "onPush")
 	isOther := func(e metav1.ManagedFieldsEntry) bool { return e.Manager != Manager && e.Manager != PolicyManager }
 	isOwn := len(owners) > 0 && !slices.ContainsFunc(owners, isOther)
-	if isOwn && t.Spec.OnPush == v1alpha1.OnPushRunIfTouched {
+	setsCommitStatus := t.Status.Source != nil && t.Status.Source.CommitStatusAlert != ""
+	if isOwn && setsCommitStatus && t.Spec.OnPush == v1alpha1.OnPushRunIfTouched {
 		return ""
 	}
 	return t.Spec.OnPush

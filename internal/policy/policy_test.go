@@ -119,10 +119,10 @@ func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
 		takesBack(d)
 	}
 	runsEachPush := func(d *declared) { d.Policy.Spec.OnPush = v1alpha1.OnPushRun }
-	onPushBy := func(manager string, value v1alpha1.OnPush) step {
+	onPushBy := func(manager string, value v1alpha1.OnPush, alert string) step {
 		return func(d *declared) {
 			trigger := d.Triggers[0].(*v1alpha1.FluxTrigger)
-			trigger.Spec.OnPush = value
+			trigger.Spec.OnPush, trigger.Status.Source = value, &v1alpha1.TriggerSource{CommitStatusAlert: alert}
 			trigger.ManagedFields = []metav1.ManagedFieldsEntry{{Manager: manager, FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:onPush":{}}}`)}}
 		}
 	}
@@ -169,11 +169,12 @@ func TestAPolicyFollowsAndKeepsWhatOthersHaveSet(t *testing.T) {
 		{"a trigger follows driftCorrection", []step{func(d *declared) { d.Policy.Spec.DriftCorrection = v1alpha1.DriftCorrectionAlways }}, `"driftCorrection":"Always"`},
 		{"a trigger follows onPush", []step{runsEachPush}, `"onPush":"Run"`},
 		{"a trigger keeps its onPush if the policy has none", []step{runsEachPush, takesBack}, `"onPush":"Run"`},
-		{"a trigger loses the RunIfTouched that a policy has stored", []step{onPushBy("holdfast-policy", "RunIfTouched")}, `!"onPush"`},
-		{"and the one that adopt has stored", []step{onPushBy("holdfast-adopt", "RunIfTouched")}, `!"onPush"`},
-		{"it keeps that of a user", []step{onPushBy("kubectl-patch", "RunIfTouched")}, `"onPush":"RunIfTouched"`},
-		{"it keeps that which its policy asks for", []step{skipsPushes, onPushBy("holdfast-policy", "RunIfTouched")}, `"onPush":"RunIfTouched"`},
-		{"it keeps a Run that a policy has stored", []step{onPushBy("holdfast-policy", "Run")}, `"onPush":"Run"`},
+		{"with a commit status, a trigger loses the RunIfTouched that a policy has stored", []step{onPushBy("holdfast-policy", "RunIfTouched", "shop/checks")}, `!"onPush"`},
+		{"and the one that adopt has stored", []step{onPushBy("holdfast-adopt", "RunIfTouched", "shop/checks")}, `!"onPush"`},
+		{"it stays as it is without a commit status", []step{onPushBy("holdfast-policy", "RunIfTouched", "")}, `"onPush":"RunIfTouched"`},
+		{"it keeps that of a user", []step{onPushBy("kubectl-patch", "RunIfTouched", "shop/checks")}, `"onPush":"RunIfTouched"`},
+		{"it keeps that which its policy asks for", []step{skipsPushes, onPushBy("holdfast-policy", "RunIfTouched", "shop/checks")}, `"onPush":"RunIfTouched"`},
+		{"it keeps a Run that a policy has stored", []step{onPushBy("holdfast-policy", "Run", "shop/checks")}, `"onPush":"Run"`},
 		{"a policy without firstPush gives no trigger that field", []step{robot}, `!"firstPush"`},
 		{"a pause stays", []step{func(d *declared) { d.Triggers[0].Common().Suspend = true }}, `"suspend":true`},
 	} {
