@@ -83,6 +83,11 @@ func (b *bench) newFleetIn(ctx context.Context, where *site, name string, n int,
 
 // twinFleets returns n Kustomizations with the settings of holdfast adopt and full histories, and n under Flux alone.
 func (b *bench) twinFleets(ctx context.Context, name string, n int) (held, alone *fleet, err error) {
+	return b.twinFleetsWith(ctx, name, n, func(*fleet) error { return nil })
+}
+
+// twinFleetsWith is twinFleets with a change of the held fleet before its hold. A later change of a spec would cause an apply.
+func (b *bench) twinFleetsWith(ctx context.Context, name string, n int, change func(*fleet) error) (held, alone *fleet, err error) {
 	receiver, err := b.startHoldfast(ctx)
 	if err != nil {
 		return nil, nil, err
@@ -91,6 +96,9 @@ func (b *bench) twinFleets(ctx context.Context, name string, n int) (held, alone
 		return nil, nil, err
 	}
 	if held, err = b.newFleet(ctx, name+"-held", n, receiver); err != nil {
+		return nil, nil, err
+	}
+	if err := change(held); err != nil {
 		return nil, nil, err
 	}
 	if _, err := held.adopt(ctx); err != nil {

@@ -71,16 +71,19 @@ func (b *bench) compareRoutine(ctx context.Context, r routine) error {
 	if err := b.calibrateBoth(ctx, r.interval/10); err != nil { // before Holdfast starts, so that its idle use counts
 		return err
 	}
-	held, alone, err := b.twinFleets(ctx, r.name, b.siblings)
+	held, alone, err := b.twinFleetsWith(ctx, r.name, b.siblings, func(f *fleet) error { return f.useInterval(ctx, r.interval) })
 	if err != nil {
 		return err
 	}
-	fleets := []*fleet{held, alone}
-	for _, f := range fleets {
-		if err := f.prepare(ctx, r.objects, r.interval); err != nil {
+	if r.objects > 1 {
+		if err := warmUp(ctx, r.what, held.pushToAll(r.objects), alone.pushToAll(r.objects)); err != nil {
 			return err
 		}
 	}
+	if err := alone.useInterval(ctx, r.interval); err != nil {
+		return err
+	}
+	fleets := []*fleet{held, alone}
 	say("%s: %d intervals of %s, after %s", r.what, r.intervals, r.interval, settlesIn)
 	costs, errs := make([]cost, len(fleets)), make([]error, len(fleets))
 	var running sync.WaitGroup
@@ -98,13 +101,7 @@ func (b *bench) compareRoutine(ctx context.Context, r routine) error {
 	return nil
 }
 
-// prepare gives each app its objects and its interval.
-func (f *fleet) prepare(ctx context.Context, objects int, interval time.Duration) error {
-	if objects > 1 {
-		if _, err := f.pushToAll(objects)(ctx); err != nil {
-			return err
-		}
-	}
+func (f *fleet) useInterval(ctx context.Context, interval time.Duration) error {
 	return f.each(func(child string) error {
 		k := &kustomizev1.Kustomization{ObjectMeta: metav1.ObjectMeta{Namespace: f.Name, Name: child}}
 		return mergePatch(ctx, f.admin, k, fmt.Sprintf(`{"spec":{"interval":%q}}`, interval))
