@@ -55,11 +55,10 @@ type SetupFlags struct {
 	Timeout     time.Duration
 }
 
-// AddTo gives a command the flags --yes, --dry-run and --timeout.
+// AddTo gives a command the flags --yes and --dry-run. Each verb declares its own --timeout.
 func (f *SetupFlags) AddTo(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&f.Yes, "yes", "y", false, "do not ask")
 	cmd.Flags().BoolVar(&f.DryRun, "dry-run", false, "print the plan, and change nothing")
-	cmd.Flags().DurationVar(&f.Timeout, "timeout", 5*time.Minute, "how long each step may take")
 }
 
 // RefuseLosses prints what a command would lose. It returns an error if there is a loss, unless force is true.

@@ -47,6 +47,7 @@ Exit codes: 0 gitmirror reaches the cluster, 1 it does not, 2 wrong arguments.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return command.Failed(f.run(cmd, c, args[0])) },
 	}
 	f.AddTo(cmd)
+	cmd.Flags().DurationVar(&f.Timeout, "timeout", 5*time.Minute, "how long each step may take")
 	flags := cmd.Flags()
 	flags.StringVar(&f.Name, "name", "", "what Holdfast calls the cluster (default: its name in Argo CD, or else the context)")
 	flags.StringSliceVar(&f.KnownAs, "known-as", nil, "its name in Argo CD, or that of Flux's kubeconfig (default: found by its address or certificate authority)")

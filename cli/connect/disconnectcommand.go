@@ -3,6 +3,7 @@ package connect
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -33,6 +34,7 @@ Exit codes: 0 the cluster is not connected any more, 1 it is, 2 wrong arguments.
 		RunE:              func(cmd *cobra.Command, args []string) error { return command.Failed(f.run(cmd, c, args[0])) },
 	}
 	f.AddTo(cmd)
+	cmd.Flags().DurationVar(&f.Timeout, "timeout", 5*time.Minute, "how long each step may take")
 	cmd.Flags().BoolVar(&f.force, "force", false, "go on although edits can be lost, a pause ends, or the cluster does not answer")
 	return cmd
 }

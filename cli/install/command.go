@@ -94,6 +94,7 @@ Exit codes: 0 done, 1 a step or a check has failed, 2 wrong arguments.`,
 		},
 	}
 	f.AddTo(cmd)
+	cmd.Flags().DurationVar(&f.Timeout, "timeout", 5*time.Minute, "how long each step may take")
 	flags := cmd.Flags()
 	flags.StringVar(&f.image, "image", "", "image of this version, as `REPOSITORY:TAG` or REPOSITORY@DIGEST (default: the installed or the published one)")
 	flags.StringVar(&f.applier, "applier", "", "flux or argocd; a second run adds it (default: those that the release serves, or without a release each that runs)")

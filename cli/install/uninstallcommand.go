@@ -1,6 +1,8 @@
 package install
 
 import (
+	"time"
+
 	"github.com/spf13/cobra"
 
 	"github.com/holdfast-gitops/holdfast/cli/command"
@@ -38,6 +40,7 @@ Exit codes: 0 Holdfast is removed, 1 it is not, 2 wrong arguments.`,
 		},
 	}
 	f.AddTo(cmd)
+	cmd.Flags().DurationVar(&f.Timeout, "timeout", 5*time.Minute, "how long each step may take")
 	cmd.Flags().BoolVar(&f.force, "force", false, "go on although edits can be lost, a blocked commit is applied, or an app cannot be handed back")
 	return cmd
 }
