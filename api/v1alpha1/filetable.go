@@ -23,7 +23,7 @@ func NewFileTable(files ...ObjectFile) FileTable {
 	return FileTable(table.String())
 }
 
-// ObjectFiles returns the listed objects with their files. It returns none for a table that gitmirror has not written.
+// ObjectFiles returns the listed objects with their files. It returns none if the table is not CSV with five columns.
 func (t *EditTrail) ObjectFiles() []ObjectFile {
 	if t.FileTable == "" {
 		return t.Files
