@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -98,7 +99,7 @@ func TestCallsForOneItemNeverOverlapAndAStopWaitsForThem(t *testing.T) {
 		var calls atomic.Int32
 		var ended atomic.Bool
 		go func() {
-			serve(queue, noLimit, func(string) {
+			serve(queue, func(string) {
 				calls.Add(1)
 				<-endCall
 			})
@@ -119,5 +120,21 @@ func TestCallsForOneItemNeverOverlapAndAStopWaitsForThem(t *testing.T) {
 			t.Errorf("%d calls, want 2; serve has returned during the last: %t", calls.Load(), ended.Load())
 		}
 		close(endCall)
+	})
+}
+
+func TestASlowJobIsNotRepeatedAndStopsNoOtherTarget(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithTimeout(t.Context(), 3500*time.Millisecond)
+		defer stop()
+		var slow, quick atomic.Int32
+		repeat(ctx, time.Second, func() []*atomic.Int32 { return []*atomic.Int32{&slow, &quick} }, func(jobs *atomic.Int32) {
+			if jobs.Add(1); jobs == &slow {
+				<-ctx.Done()
+			}
+		})
+		if slow.Load() != 1 || quick.Load() != 3 {
+			t.Errorf("the slow target has had %d jobs, want 1; the other %d, want 3", slow.Load(), quick.Load())
+		}
 	})
 }

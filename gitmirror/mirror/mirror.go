@@ -139,7 +139,7 @@ func (m *Mirror) planner(t Target) writeback.Planner {
 // authors, pushes them, and returns when all parts have ended.
 func (m *Mirror) Start(ctx context.Context) error {
 	var teller sync.WaitGroup
-	teller.Go(func() { serve(m.news, noLimit, func(n news) { m.tell(ctx, n) }) })
+	teller.Go(func() { serve(m.news, func(n news) { m.tell(ctx, n) }) })
 	teller.Go(func() { repeat(ctx, sampleEvery, m.all, (*running).listFiles) })
 	teller.Go(func() { repeat(ctx, sampleEvery, m.all, func(r *running) { r.scan(ctx) }) }) // a scan may take many builds, so nothing waits for it
 	teller.Go(func() { repeat(ctx, sampleEvery, m.all, func(r *running) { r.tick(ctx) }) })
