@@ -79,7 +79,7 @@ func (g Grants) editorsOf(namespaces []string) []rbacv1.Subject {
 	}
 	for _, binding := range g.ClusterBindings {
 		rules := remedy.RulesOf(binding.RoleRef, "", nil, g.ClusterRoles)
-		if allowsAny(rules, saving) && !allowsAny(rules, readingTarget) {
+		if AllowsAny(rules, saving) && !AllowsAny(rules, readingTarget) {
 			all = append(all, binding.Subjects...)
 		}
 	}
@@ -103,7 +103,7 @@ func (g Grants) boundIn(namespace string, rights ...remedy.Right) []rbacv1.Subje
 	for _, binding := range g.Bindings[namespace] {
 		role := binding.RoleRef
 		isStandard := role.Kind == "ClusterRole" && slices.Contains(editingRoles, role.Name)
-		if !isStandard && !allowsAny(remedy.RulesOf(role, namespace, g.Roles, g.ClusterRoles), rights...) {
+		if !isStandard && !AllowsAny(remedy.RulesOf(role, namespace, g.Roles, g.ClusterRoles), rights...) {
 			continue
 		}
 		for _, subject := range binding.Subjects {
@@ -116,8 +116,8 @@ func (g Grants) boundIn(namespace string, rights ...remedy.Right) []rbacv1.Subje
 	return all
 }
 
-// allowsAny reports whether the rules give at least one of the rights.
-func allowsAny(rules []rbacv1.PolicyRule, rights ...remedy.Right) bool {
+// AllowsAny reports whether the rules give at least one of the rights.
+func AllowsAny(rules []rbacv1.PolicyRule, rights ...remedy.Right) bool {
 	covers := func(list []string, value string) bool {
 		return slices.Contains(list, value) || slices.Contains(list, "*")
 	}

@@ -1,11 +1,6 @@
 package policy
 
 // The tests are outside the package, because policytest imports it. They reach these parts too.
-const (
-	MaxPerRepository = maxPerRepository
-	MaxSelectors     = maxSelectors
-)
-
 var (
 	ChooseKinds = chooseKinds
 	CheckExcept = Input.checkExcept

@@ -73,7 +73,7 @@ func (p *planner) chooseHold(a *Adoption) {
 		a.Hold = v1alpha1.HoldLocal
 	}
 	a.Hold = cmp.Or(p.Spec.Hold, a.Hold)
-	a.fallsBack = a.App.Kind == app.Kustomization && !p.Export && p.missingLocalHolds(app.Kustomization) != nil
+	a.fallsBack = a.App.Kind == app.Kustomization && p.missingLocalHolds(app.Kustomization) != nil
 	if obstacle := a.App.StoredObstacle; obstacle != nil && a.reportedHold().IsLocal() && p.needsStoredHold(a) {
 		a.Warnings = append(a.Warnings, "it keeps its local hold, because "+StatusText(obstacle.For(p.Reader)))
 	}

@@ -64,11 +64,14 @@ func chooseKinds(applied []app.AppliedKind, mapper meta.RESTMapper, in Input) (m
 			}
 		}
 	}
-	slices.SortFunc(mirrored, func(a, b Mirrored) int {
-		return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Resource, b.Resource))
-	})
+	slices.SortFunc(mirrored, compareScopes)
 	slices.Sort(leftOut)
 	return mirrored, slices.Compact(leftOut)
+}
+
+// compareScopes orders resources by namespace, group and name.
+func compareScopes(a, b Mirrored) int {
+	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Group, b.Group), cmp.Compare(a.Resource, b.Resource))
 }
 
 // onlySetsUp reports whether an applier only prepares a namespace for another one, as a platform does for a tenant.
@@ -161,7 +164,7 @@ func (a *Adoption) noteUncovered(t *v1alpha1.GitTarget) {
 }
 
 func (a *Adoption) mirrorsKind(k app.AppliedKind) bool {
-	if k.GroupKind == (schema.GroupKind{Kind: "Secret"}) {
+	if k.GroupKind == app.SecretKind {
 		return a.Secrets != nil
 	}
 	for _, m := range slices.Concat(a.Mirrored, a.Followed.inherited) {
@@ -249,9 +252,8 @@ func (p *planner) warnOfFurtherKinds(a *Adoption, t *v1alpha1.GitTarget) {
 	}
 }
 
-// noteExceptions records the exceptions of an adoption on a GitTarget.
+// noteExceptions records the exceptions of an adoption on a GitTarget that has no annotations yet.
 func (a *Adoption) noteExceptions(t *v1alpha1.GitTarget) {
-	delete(t.Annotations, exceptAnnotation)
 	if len(a.except) > 0 {
 		metav1.SetMetaDataAnnotation(&t.ObjectMeta, exceptAnnotation, strings.Join(a.except, ","))
 	}

@@ -138,9 +138,7 @@ func RuleName(target, namespace string) string {
 // WatchRules returns one WatchRule for each namespace.
 func (a *Adoption) WatchRules() (all []*v1alpha1.WatchRule) {
 	mirrored := slices.Concat(a.Mirrored, a.Followed.inherited)
-	slices.SortFunc(mirrored, func(x, y Mirrored) int {
-		return cmp.Or(cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Group, y.Group), cmp.Compare(x.Resource, y.Resource))
-	})
+	slices.SortFunc(mirrored, compareScopes)
 	for i, m := range mirrored {
 		if i == 0 || m.Namespace != mirrored[i-1].Namespace {
 			all = append(all, &v1alpha1.WatchRule{

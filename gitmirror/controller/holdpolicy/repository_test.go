@@ -54,7 +54,7 @@ func TestTheBaseOfAnotherClusterGetsNoEdits(t *testing.T) {
 		row.change(d)
 		other := d.App.DeepCopy()
 		other.Name, other.Spec.Source.Path, other.Spec.Destination.Name = "web-2", "overlay", row.otherCluster
-		appliers, _, err := survey.FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd", "argocd")
+		appliers, _, err := survey.FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -100,7 +100,7 @@ func TestEachLiveReaderOfAFolderCounts(t *testing.T) {
 		}
 		other := d.App.DeepCopy()
 		other.Namespace, other.Name, other.Spec.Destination.Server, other.Spec.Source.TargetRevision = row.namespace, "web-2", row.server, row.branch
-		appliers, _, err := survey.FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd", "argocd")
+		appliers, _, err := survey.FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -42,7 +42,7 @@ type Selection struct {
 
 // Find returns the selected appliers, by namespace and name. unseen says why a kind of applier could not be listed, or is "".
 func Find(ctx context.Context, c client.Client, s Selection) (selected []app.Applier, unseen string, _ error) {
-	all, unseen, err := FindAll(ctx, InvalidAsMissing{Client: c}, s.Namespace, s.Namespace)
+	all, unseen, err := FindAll(ctx, InvalidAsMissing{Client: c}, s.Namespace)
 	if err != nil {
 		return nil, "", err
 	}
@@ -50,10 +50,9 @@ func Find(ctx context.Context, c client.Client, s Selection) (selected []app.App
 	return selected, unseen, err
 }
 
-// FindAll returns all apps, and says why a kind could not be listed.
-// It takes one namespace for Kustomizations, and one for Applications. An empty one means all.
-func FindAll(ctx context.Context, c client.Client, ofFlux, ofArgoCD string) (all []app.Applier, unseen string, _ error) {
-	return findIn(ctx, c, scope{namespace: ofFlux}, scope{namespace: ofArgoCD})
+// FindAll returns the apps of a namespace, and says why a kind could not be listed. An empty namespace means all.
+func FindAll(ctx context.Context, c client.Client, namespace string) (all []app.Applier, unseen string, _ error) {
+	return findIn(ctx, c, scope{namespace: namespace}, scope{namespace: namespace})
 }
 
 // scope says which apps of a kind are read.

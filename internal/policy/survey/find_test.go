@@ -136,7 +136,7 @@ func TestAnEditStaysInItsCluster(t *testing.T) {
 		other := d.App.DeepCopy()
 		other.Name = "web-2"
 		d.App.Spec.Destination.Name, other.Spec.Destination.Name = row.own, row.other
-		appliers, _, err := FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd", "argocd")
+		appliers, _, err := FindAll(t.Context(), policytest.ClientWith(t, d.App, other), "argocd")
 		if err != nil {
 			t.Fatal(err)
 		}

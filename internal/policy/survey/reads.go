@@ -6,7 +6,6 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -44,8 +43,9 @@ func (r Reads) Missing(ctx context.Context) ([]remedy.Scope, error) {
 	}
 	var beyondView []remedy.Scope
 	for _, s := range policy.ScopesToRead(applied, policies.Items, access.Remembering(r.Cluster.RESTMapper())) {
-		resource := schema.GroupResource{Group: s.Group, Resource: s.Resource}
-		if !allows(view.Rules, "list", resource) || !allows(view.Rules, "watch", resource) {
+		mayList := policy.AllowsAny(view.Rules, remedy.Right{Scope: s, Verb: "list"})
+		mayWatch := policy.AllowsAny(view.Rules, remedy.Right{Scope: s, Verb: "watch"})
+		if !mayList || !mayWatch {
 			beyondView = append(beyondView, s)
 		}
 	}
@@ -54,7 +54,7 @@ func (r Reads) Missing(ctx context.Context) ([]remedy.Scope, error) {
 
 // Applied returns the kinds that the apps have in the cluster.
 func (r Reads) Applied(ctx context.Context) (applied []app.AppliedKind, _ error) {
-	apps, _, err := FindAll(ctx, InvalidAsMissing{Client: r.Hub}, "", "")
+	apps, _, err := FindAll(ctx, InvalidAsMissing{Client: r.Hub}, "")
 	for _, a := range apps {
 		if r.hasObjectsOf(a) {
 			applied = append(applied, slices.Concat(a.Applied, a.Released)...)
@@ -69,19 +69,6 @@ func (r Reads) hasObjectsOf(a app.Applier) bool {
 		return !a.OtherCluster
 	}
 	return a.OtherCluster && a.Destination.LeadsTo(r.Provider)
-}
-
-// allows reports whether the rules of a role allow a verb for all objects of a resource.
-func allows(rules []rbacv1.PolicyRule, verb string, resource schema.GroupResource) bool {
-	has := func(list []string, name string) bool {
-		return slices.Contains(list, name) || slices.Contains(list, "*")
-	}
-	for _, rule := range rules {
-		if len(rule.ResourceNames) == 0 && has(rule.Verbs, verb) && has(rule.APIGroups, resource.Group) && has(rule.Resources, resource.Resource) {
-			return true
-		}
-	}
-	return false
 }
 
 // FindMissingReads returns what the apps have in Holdfast's own cluster, and gitmirror may not read. It finds no scope if the caller

@@ -19,7 +19,7 @@ import (
 )
 
 // CheckReads ends each adoption whose objects gitmirror may not read, because no push would be applied while it is held.
-// If the user may not ask that, Hold finds it out.
+// If the user may not ask that, the status of the policy says it.
 func (r Surveyor) CheckReads(ctx context.Context, all []*policy.Adoption) error {
 	var atHome []*policy.Adoption
 	for _, a := range all {

@@ -35,7 +35,7 @@ func planBesideSet(t *testing.T, spec, source string, isOfSet bool) string {
 	if isOfSet {
 		d.App.OwnerReferences = other.OwnerReferences
 	}
-	appliers, _, err := FindAll(t.Context(), policytest.ClientWith(t, d.App, other, &set), "argocd", "argocd")
+	appliers, _, err := FindAll(t.Context(), policytest.ClientWith(t, d.App, other, &set), "argocd")
 	if err != nil {
 		t.Fatal(err)
 	}
