@@ -108,8 +108,7 @@ func (c Snapshot) targetsPerRepository() map[string]int {
 
 // takePlace counts the new GitTarget of an adoption. It returns a cause if its repository has no room.
 func (p *planner) takePlace(a *Adoption) *leftout.Cause {
-	isOwn := func(t v1alpha1.GitTarget) bool { return t.Namespace == a.Namespace && t.Name == a.Name }
-	if slices.ContainsFunc(p.Targets, isOwn) {
+	if len(a.Followed.Targets) > 0 { // the app has its place; after a move, its GitTarget has another name than the app
 		return nil
 	}
 	if p.places[a.Repository] >= maxPerRepository {

@@ -49,3 +49,21 @@ func TestARepositoryGetsAThousandGitTargets(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAppThatHasMovedNeedsNoFurtherPlace(t *testing.T) {
+	d := policytest.StandardPolicy()
+	d.Pass(t)
+	d.K.Spec.Path = "./moved"
+	d.Pass(t) // creates the successor, under another name
+	d.Pass(t) // deletes the predecessor
+	for i := range 999 {
+		name := fmt.Sprint("other-", i)
+		d.Targets = append(d.Targets, v1alpha1.GitTarget{
+			ObjectMeta: policytest.OfPolicy("flux-system", name),
+			Spec:       v1alpha1.GitTargetSpec{GitProviderRef: v1alpha1.LocalReference{Name: "fleet"}, Branch: "prod", Path: name},
+		})
+	}
+	if a := d.Pass(t); a.Outcome != policy.Planned || a.TargetName() == a.Name {
+		t.Errorf("got %s with the GitTarget %s: %v", a.Outcome, a.TargetName(), a.Problem)
+	}
+}
