@@ -253,7 +253,7 @@ var _ = Describe("A team's Alert about its Kustomization", Ordered, ContinueOnFa
 
 	It("gets an expired token once, and then its mend", storyBound, func(ctx SpecContext) {
 		setToken(ctx, t, "expired")
-		Expect(isInGuide(slack.next(ctx))).To(And(HavePrefix("danger: GitProvider shop/repo: "), ContainSubstring("holdfast adopt")))
+		Expect(isInGuide(slack.next(ctx))).To(And(HavePrefix("danger: GitProvider shop/repo: "), ContainSubstring("To replace it, run: kubectl -n shop create secret generic git ")))
 		slack.staysSilent() // gitmirror asks the server again meanwhile
 		setToken(ctx, t, world.Git.Password(cluster.GitHoldfast))
 		Expect(isInGuide(slack.next(ctx))).To(Equal("good: GitProvider shop/repo: gitmirror has access to the repository again"))
