@@ -10,8 +10,8 @@ const (
 )
 
 // RejectedAnnotation has the ids of the staying edits that the injector has ended, because the API server rejects the object with
-// them. A second line may say what it objects to. gitmirror learns the cause from it, and
-// the holder removes it together with KeptLabel.
+// them. If other kept fields have yielded, it also has "replaces:" and the resourceVersion before that write. A second line may say
+// what the API server objects to. gitmirror learns the cause from it, and the holder removes it together with KeptLabel.
 const RejectedAnnotation = "holdfast.dev/rejected"
 
 // ClaimFieldManager has the edited fields of an object in another cluster. Argo CD keeps them if an ignore rule names this manager.

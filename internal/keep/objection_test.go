@@ -29,7 +29,7 @@ func TestAnObjectionHasNoValue(t *testing.T) {
 		{"another text is left out", apierrors.NewBadRequest("hunter2"), ""},
 	} {
 		edit := v1alpha1.StayingEdit{ID: "e1"}
-		live := &unstructured.Unstructured{Object: markRejected(parse(t, "metadata: {name: web}"), []v1alpha1.StayingEdit{edit}, objectionIn(row.rejection))}
+		live := &unstructured.Unstructured{Object: markRejected(parse(t, "metadata: {name: web}"), []string{edit.ID}, objectionIn(row.rejection))}
 		if got := Objection(live); got != row.want || !WasRejected(edit, live) {
 			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
 		}

@@ -20,8 +20,8 @@ import (
 type DryRun func(next map[string]any) error
 
 // KeepIfAccepted returns the object to store for a write, as KeepThroughRemediation decides it. If the API server rejects that object
-// and accepts it without some edits, the result lacks those. It names the staying ones in v1alpha1.RejectedAnnotation. In each doubt,
-// all fields are kept.
+// and accepts it without some edits, the result lacks those. v1alpha1.RejectedAnnotation says so. In each doubt, all fields are
+// kept.
 func (w Write) KeepIfAccepted(record v1alpha1.EditedObject, key *Key, dryRun DryRun) map[string]any {
 	kept := w.KeepThroughRemediation(record, key)
 	onlyGit := w.withoutLeftovers(object.PathsOf(record.Fields)).keepWithout(record.Staying, v1alpha1.EditedObject{InventoryObject: record.InventoryObject}, key)
@@ -37,8 +37,12 @@ func (w Write) KeepIfAccepted(record v1alpha1.EditedObject, key *Key, dryRun Dry
 		return kept
 	}
 	w, record.Fields = w.withoutLeftovers(blamed), withoutPaths(record.Fields, blamed)
+	var marks []string
+	if len(blamed) > 0 {
+		marks = []string{markOfWriteOver(&unstructured.Unstructured{Object: w.Stored})}
+	}
 	if rest := w.KeepThroughRemediation(record, key); len(blamed) > 0 && dryRun(rest) == nil {
-		return rest
+		return markRejected(rest, marks, objectionIn(answer))
 	}
 	ended := record.Staying
 	for _, edit := range record.Staying { // each edit that is not to blame goes on staying
@@ -53,7 +57,7 @@ func (w Write) KeepIfAccepted(record v1alpha1.EditedObject, key *Key, dryRun Dry
 			return kept
 		}
 	}
-	return markRejected(w.keepWithout(ended, record, key), ended, objectionIn(answer))
+	return markRejected(w.keepWithout(ended, record, key), append(idsOf(ended), marks...), objectionIn(answer))
 }
 
 // blamedFields returns the fields on their way to Git without which the API server accepts a write, if no edit stays either. It tries
@@ -70,14 +74,25 @@ func (w Write) blamedFields(record v1alpha1.EditedObject, key *Key, dryRun DryRu
 	for _, field := range all {
 		suspects = append(suspects, append(w.replacedBy(field, all), field))
 	}
-	for _, fields := range suspects {
+	dryRunWithout := func(fields object.Paths) error {
 		rest := record
 		rest.Fields = withoutPaths(record.Fields, fields)
-		if err := dryRun(w.withoutLeftovers(fields).keepWithout(record.Staying, rest, key)); !isRejection(err) {
+		return dryRun(w.withoutLeftovers(fields).keepWithout(record.Staying, rest, key))
+	}
+	for _, fields := range suspects {
+		if err := dryRunWithout(fields); !isRejection(err) {
 			return fields, err == nil
 		}
 	}
-	return all, true
+	blamed := all
+	for _, field := range all { // several fields are to blame, and each other one is still kept
+		isRemoval := valueAt(w.Stored, field) == nil // it is kept only with the field that has replaced it
+		fewer := slices.DeleteFunc(slices.Clone(blamed), append(w.replacedBy(field, all), field).Contains)
+		if !isRemoval && dryRunWithout(fewer) == nil {
+			blamed = fewer
+		}
+	}
+	return blamed, true
 }
 
 // isRejection reports whether an error comes from validation or admission. A webhook denies with Bad Request, and a quota with Forbidden.
@@ -113,23 +128,34 @@ func idsOf(edits []v1alpha1.StayingEdit) (ids []string) {
 	return ids
 }
 
-func markRejected(result map[string]any, edits []v1alpha1.StayingEdit, objection string) map[string]any {
+func markRejected(result map[string]any, marks []string, objection string) map[string]any {
 	if annotationsOf(result) == nil {
 		object.MapOf(result["metadata"])["annotations"] = map[string]any{}
 	}
-	annotationsOf(result)[v1alpha1.RejectedAnnotation] = strings.TrimSpace(strings.Join(idsOf(edits), " ") + "\n" + objection)
+	annotationsOf(result)[v1alpha1.RejectedAnnotation] = strings.TrimSpace(strings.Join(marks, " ") + "\n" + objection)
 	return result
 }
 
 // WasRejected reports whether the injector has ended a staying edit of a live object, because the API server rejects it.
 func WasRejected(edit v1alpha1.StayingEdit, live *unstructured.Unstructured) bool {
-	return namesEdit(live.GetAnnotations()[v1alpha1.RejectedAnnotation], edit)
+	return hasMark(live.GetAnnotations()[v1alpha1.RejectedAnnotation], edit.ID)
 }
 
-// namesEdit reports whether a value of v1alpha1.RejectedAnnotation has the id of an edit.
-func namesEdit(annotation string, edit v1alpha1.StayingEdit) bool {
-	ids, _, _ := strings.Cut(annotation, "\n")
-	return slices.Contains(strings.Fields(ids), edit.ID)
+// FieldsHaveYielded reports whether the injector has left fields on their way to Git out of the write that has changed before into
+// after, because the API server rejects them.
+func FieldsHaveYielded(before, after *unstructured.Unstructured) bool {
+	return hasMark(after.GetAnnotations()[v1alpha1.RejectedAnnotation], markOfWriteOver(before))
+}
+
+// markOfWriteOver names one write by the state that it replaces, because the annotation outlasts later writes.
+func markOfWriteOver(stored *unstructured.Unstructured) string {
+	return "replaces:" + stored.GetResourceVersion()
+}
+
+// hasMark reports whether a value of v1alpha1.RejectedAnnotation has the id of an edit, or the mark of a write.
+func hasMark(annotation, mark string) bool {
+	marks, _, _ := strings.Cut(annotation, "\n")
+	return slices.Contains(strings.Fields(marks), mark)
 }
 
 // Rejection returns the sentence by which the message of a failed run names an object that fails with its kept fields, in a cluster

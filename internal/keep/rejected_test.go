@@ -46,10 +46,10 @@ func TestDryRunsDecideWhichEditIsToBlameForARejection(t *testing.T) {
 		{"validation ends only the edit that it rejects", answers{"a": invalid}, "keeps bcd, ends a"},
 		{"a quota ends an edit that has added a field", answers{"b": quota}, "keeps acd, ends b"},
 		{"a webhook ends two edits", answers{"a": denied, "b": denied}, "keeps cd, ends a b"},
-		{"an edit in review yields alone", answers{"c": invalid}, "keeps abd, ends "},
-		{"so does a field that it has added", answers{"d": invalid}, "keeps abc, ends "},
-		{"two edits in review yield", answers{"c": invalid, "d": invalid}, "keeps ab, ends "},
-		{"one of each kind yields", answers{"a": invalid, "c": invalid}, "keeps bd, ends a"},
+		{"an edit in review yields alone", answers{"c": invalid}, "keeps abd, ends , yields"},
+		{"so does a field that it has added", answers{"d": invalid}, "keeps abc, ends , yields"},
+		{"two edits in review yield", answers{"c": invalid, "d": invalid}, "keeps ab, ends , yields"},
+		{"one of each kind yields", answers{"a": invalid, "c": invalid}, "keeps bd, ends a, yields"},
 		{"a typo in Git blames no edit", answers{"": invalid}, all},
 		{"a conflict does not count", answers{"a": conflict}, all},
 		{"a 429 does not count", answers{"a": apierrors.NewTooManyRequests("", 1)}, all},
@@ -77,8 +77,31 @@ func TestDryRunsDecideWhichEditIsToBlameForARejection(t *testing.T) {
 			return !WasRejected(edit, &unstructured.Unstructured{Object: result})
 		})
 		got := fmt.Sprintf("keeps %s, ends %s", strings.Join(kept, ""), strings.Join(idsOf(ended), " "))
+		if FieldsHaveYielded(&unstructured.Unstructured{Object: write.Stored}, &unstructured.Unstructured{Object: result}) {
+			got += ", yields"
+		}
 		if got != row.want {
 			t.Errorf("%s: got %q, want %q", row.rule, got, row.want)
 		}
+	}
+}
+
+func TestAFieldIsKeptBesideTwoThatAreToBlame(t *testing.T) {
+	var record v1alpha1.EditedObject
+	for _, name := range []string{"cpu", "replicas", "memory"} {
+		record.Fields = append(record.Fields, v1alpha1.UndoneField{Path: object.Through(name).Steps()})
+	}
+	write := Write{
+		Stored:  parse(t, "metadata: {name: web}, cpu: edited, replicas: edited, memory: edited"),
+		Written: parse(t, "metadata: {name: web}, cpu: git, replicas: git, memory: git"),
+	}
+	result := write.KeepIfAccepted(record, nil, func(next map[string]any) error {
+		if next["cpu"] == "edited" || next["memory"] == "edited" {
+			return apierrors.NewInvalid(schema.GroupKind{}, "web", nil)
+		}
+		return nil
+	})
+	if result["cpu"] != "git" || result["replicas"] != "edited" || result["memory"] != "git" {
+		t.Errorf("the write stores %v", result)
 	}
 }

@@ -18,7 +18,7 @@ func (w Write) Undoes(o v1alpha1.ObjectReference, edits []v1alpha1.StayingEdit, 
 	rejected, _ := annotationsOf(w.Written)[v1alpha1.RejectedAnnotation].(string)
 	record := v1alpha1.EditedObject{InventoryObject: v1alpha1.InventoryObject{ObjectReference: o}}
 	for _, edit := range edits {
-		if !namesEdit(rejected, edit) {
+		if !hasMark(rejected, edit.ID) {
 			record.Staying = append(record.Staying, edit)
 		}
 	}
