@@ -191,6 +191,8 @@ type State struct {
 	saves    map[string]*saving
 	edits    uint64 // number of the newest edit
 
+	yielded map[ledger.ID]string // the edits for refuseYielded, each with its reason
+
 	newest        uint64 // number of the newest write
 	newestAtStart uint64 // newest, when the last sync or push began
 	covered       uint64 // newestAtStart of the last sync or push that succeeded: up to this number, writes are older than the tip's last read
@@ -230,6 +232,7 @@ type State struct {
 // NewState returns the state of a branch before its first sync.
 func NewState(c Config) State {
 	s := State{config: c, edits: c.Edits, base: &mergeBase{}, targets: map[types.NamespacedName]*target{}, rejections: map[Author]*rejection{}, saves: map[string]*saving{}}
+	s.yielded = map[ledger.ID]string{}
 	if c.Proposal != nil {
 		s.proposing = &proposing{State: *c.Proposal}
 	}

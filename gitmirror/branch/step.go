@@ -43,6 +43,10 @@ func Step(s State, e Event) (State, []Effect) {
 		s.unpark(e.ID)
 	case Explained:
 		s = s.explained(e)
+	case Yielded:
+		for _, id := range e.Edits {
+			s.yielded[id] = e.Reason
+		}
 	case Recalled:
 		s.recall(now, e.Target)
 	case Restored:
@@ -90,6 +94,9 @@ func Step(s State, e Event) (State, []Effect) {
 
 // next returns the effect that is due, if none is running. A sync comes before a commit.
 func (s State) next(now time.Time) (State, []Effect) {
+	if s.doing == idle {
+		s = s.refuseYielded(now)
+	}
 	s = s.forgetRemoved().expireSaves(now)
 	s.takeSaves()
 	if s.dormant() {

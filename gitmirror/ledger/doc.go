@@ -36,6 +36,7 @@
 //	committed.go           what pull requests, the branch's history, applies and upgrades mean for a pushed edit
 //	review.go, values.go   which fields and Helm values a pull request still has: Superseded
 //	digests.go             against which values the fields of such an edit, or of one that cannot be pushed, are kept
+//	yielded.go             which unpushed edits end because the API server rejects them beside a push
 //	undo.go, restored.go   Undone
 //	refused.go             Refused, and when that ends
 //	stays.go, stayends.go  the refused edits that applies keep, and when that ends

@@ -49,6 +49,9 @@ type Refusal struct {
 
 	LacksOnlyPlace bool // nothing in Git or in the applier's spec is against the edit, so it may stay
 
+	// Yielded is true if an apply has undone the edit before its push, because the API server accepts the object only without it.
+	Yielded bool
+
 	Dismissed bool // the author has said that Git does not need the edit
 
 	// BranchTip is the tip of the app's branch at the refusal, without the commits in review.
@@ -113,7 +116,7 @@ func (l *Ledger) refuse(r *Record, refusal Refusal, now time.Time) {
 	if r.Intent.Whole != nil { // an edit from before the start has only its changes
 		left.Intent.Changes = liveChanges(left.Intent.Changes, object.Before(r.Intent.Whole, r.Intent.Changes))
 	}
-	if sentence := l.beginStay(r, &left, refusal, now); sentence != "" {
+	if sentence := l.beginStay(r, &left, refusal, now); sentence != "" && !refusal.Yielded {
 		refusal.Reason += ". " + sentence
 	}
 	if fields := r.fieldsSetBack(&left); len(fields) > 0 {

@@ -165,6 +165,9 @@ func (r *running) step(e target.Event) target.Effects {
 	if out.Unpark != "" {
 		r.branch.worker.Unpark(out.Unpark)
 	}
+	if out.Yield != nil {
+		r.branch.worker.Yield(*out.Yield)
+	}
 	if out.Explanation != nil {
 		r.branch.worker.Explain(*out.Explanation)
 	}

@@ -20,6 +20,7 @@
 //	stray.go                               Has an editor created this object, so that it may get a file?
 //	restore.go                             Is this write from holdfast undo?
 //	undone.go, undeployed.go               What has an apply reset, and which edits must the next run know of?
+//	yielded.go                             Which unpushed edits end because the API server rejects them beside a push?
 //	delay.go, allowance.go                 Would this write of an applier undo a fresh edit, and may it be delayed?
 //	skipmarks.go                           When does a mark go that makes Flux skip an object?
 //	neighbours.go                          Which of several GitTargets gets a new object?

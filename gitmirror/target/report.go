@@ -35,6 +35,9 @@ func (s *State) tellNews(b Branch) {
 			s.tell(editWatched(r))
 		case r.State == v1alpha1.EditRefused && len(s.out.Refused) == ledger.MaxRecords:
 			s.out.Unreported++
+		case r.State == v1alpha1.EditRefused && r.Refusal.Yielded:
+			s.out.Refused = append(s.out.Refused, r)
+			s.tellYielded(r)
 		case r.State == v1alpha1.EditRefused:
 			s.out.Refused = append(s.out.Refused, r)
 			s.missRefused(r)

@@ -84,6 +84,7 @@ type Effects struct {
 	Edits        []ledger.Edit // go to the branch worker
 	Park         []ledger.Edit // go to the worker's journal at once, and wait there for their Helm values
 	Unpark       ledger.ID     // a parked edit to remove from the journal
+	Yield        *Yield        // goes to the branch worker at once
 	Explanation  *ledger.Edit  // has the Reason for an edit of its object by its author, which the branch worker may still collect
 	Outdated     bool          // answers RestoreAsked: the undo must be planned again
 	NotPermanent error         // answers PermanenceAsked and ForceAsked; nil if the edits are on their way to Git

@@ -21,6 +21,7 @@ func (s *State) recordChange(e Changed) {
 	if !c.Initial && !e.Resumed {
 		s.Ledger.EndOverrides(c.Intent())
 	}
+	s.noteYield(e)
 	if s.spec.HandsOver && !c.Initial && s.Ledger.FollowLiveFields(c) {
 		s.out.News = true
 	}
