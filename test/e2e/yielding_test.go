@@ -11,6 +11,7 @@ import (
 
 	"github.com/holdfast-gitops/holdfast/internal/keep"
 	"github.com/holdfast-gitops/holdfast/test/cluster"
+	"github.com/holdfast-gitops/holdfast/test/cluster/gitserver"
 	"github.com/holdfast-gitops/holdfast/test/scene"
 )
 
@@ -35,6 +36,31 @@ func (s staySite) awaitKept(ctx context.Context, path string, count int) {
 		words := strings.Fields(fieldOf(ctx, s.Name, kind+"/web", "{.status.kept.objects[*]."+path+"}"))
 		return len(words) == count && keep.Settled(trigger), fmt.Sprintf("%+v", trigger.Reported().Kept), err
 	})).To(Succeed())
+}
+
+// yieldsWhileWaiting lets Alice request more memory and scale, while the Git host refuses pushes. Bob then pushes a limit below her
+// request, by replacing a text in a file.
+func (s staySite) yieldsWhileWaiting(ctx context.Context, file, from, withLimit string) {
+	GinkgoHelper()
+	const state = "{.spec.replicas} {..limits.memory}/{..requests.memory}"
+	Expect(world.Git.SetHook(s.Name, gitserver.RefusePushes("the branch is frozen"))).To(Succeed())
+	DeferCleanup(world.Git.SetHook, s.Name, "")
+	badEdit(ctx, s.Team, "set resources deployment/web --requests=memory=512Mi")
+	badEdit(ctx, s.Team, "scale deployment/web --replicas=3")
+	s.awaitKept(ctx, "digests[*].key", 2)
+	s.pushText(ctx, file, from, withLimit)
+	awaitExactly(ctx, s.Team, "deployment/web", state, "3 256Mi/")
+
+	By("Git gets only her scale")
+	before := head(ctx, s.Team)
+	Expect(world.Git.SetHook(s.Name, "")).To(Succeed())
+	Eventually(ctx, history).WithArguments(s.Team, before+"..main").WithTimeout(healBound).Should(MatchRegexp(`replica\w+: 3`))
+	Expect(history(ctx, s.Team, "main")).NotTo(ContainSubstring("512Mi"), eventLines(ctx, s.Team))
+	awaitEventLine(ctx, s.Team, "EditOvertaken: .*resources.*Git does not get the edit")
+
+	By("the next push is applied")
+	s.pushText(ctx, file, "256Mi", "300Mi")
+	awaitExactly(ctx, s.Team, "deployment/web", state, "3 300Mi/")
 }
 
 var _ = Describe("A kept field", Label("helm", "yielding", "soak"), func() {
@@ -108,6 +134,21 @@ var _ = Describe("A kept field", Label("helm", "yielding", "soak"), func() {
 		s.release(ctx, "1.0", "2.0")
 		awaitExactly(ctx, s.Team, "deployment/web", `{.spec.replicas} {..containers[0].image} {..env[?(@.name=="POOL")].value}`, "1 registry.example/web:2.0 5")
 		awaitEventLine(ctx, s.Team, "EditOvertaken: .*replicas.*which is in review")
+	})
+
+	It("that waits is not committed after a push that is valid only without it", Label("flux"), stayBound, func(ctx SpecContext) {
+		var s staySite
+		s.Team = team(ctx, scene.Options{Name: "yield-waiting"})
+		s.awaitMirrored(ctx)
+		s.yieldsWhileWaiting(ctx, "apps/web.yaml", "          env:", "          resources: {limits: {memory: 256Mi}}\n          env:")
+	})
+
+	underBothAppliers("that waits is not committed after Helm values that are valid only without it", "yield-values", nil, func(ctx context.Context, o scene.Options) {
+		file, indent := releaseFile, "    "
+		if o.ArgoCD {
+			file, indent = ownValues, ""
+		}
+		newStaySite(ctx, o, false).yieldsWhileWaiting(ctx, file, "image: {", "resources: {limits: {memory: 256Mi}}\n"+indent+"image: {")
 	})
 
 	underBothAppliers("in review yields to a third value from shared values", "yield-review", Label("review"), func(ctx context.Context, o scene.Options) {
