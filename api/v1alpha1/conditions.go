@@ -518,7 +518,7 @@ const (
 	ReasonSyncedElsewhere Reason = "SyncedElsewhere"
 
 	// ReasonEditOvertaken: the apply of an older commit has undone an edit, or may have. The next apply brings the edit back. The
-	// Event is usually on the trigger.
+	// Event is usually on the trigger. If the message says that Git does not get the edit, a push has won over it for good.
 	//
 	// Event of gitmirror: Warning.
 	ReasonEditOvertaken Reason = "EditOvertaken"
