@@ -47,10 +47,15 @@ var _ = Describe("An Application with several sources", Label("argocd", "helm"),
 
 	It("takes values and chart versions like its twin", Label("twin", "soak"), storyBound, func(ctx SpecContext) {
 		charts := servedChart(stampedChart("1.0.0", ""))
+		// A version comes from the Application's manifest, so it has a field manager that is no person's tool.
+		setVersion := func(a application, version string) {
+			kubectl(ctx, cluster.Admin, "-n", cluster.ArgoCDNamespace, "patch", "application", a.name, "--field-manager=pipeline",
+				"--type=merge", "-p", chartSources(a.name, charts, version))
+		}
 		twin := func(name string) *scene.Team {
 			files := map[string]string{"apps/settings.yaml": scene.Settings(name, "info"), "values/shop.yaml": "color: red\n"}
 			t := team(ctx, scene.Options{Name: name, ArgoCD: true, NoHold: true, Files: files})
-			application{name}.patch(ctx, "%s", chartSources(name, charts, "1.0.0"))
+			setVersion(application{name}, "1.0.0")
 			awaitStamp(ctx, t, "1.0.0-red")
 			return t
 		}
@@ -76,9 +81,9 @@ var _ = Describe("An Application with several sources", Label("argocd", "helm"),
 			kubectl(ctx, cluster.Admin, "-n", a.name, "label", "--overwrite", "serviceaccount/stamp", "stamp=drift")
 		})
 		publish("1.1.0")
-		both("a new pinned version", "1.1.0-blue", func(a application) { a.patch(ctx, "%s", chartSources(a.name, charts, "1.1.0")) })
+		both("a new pinned version", "1.1.0-blue", func(a application) { setVersion(a, "1.1.0") })
 		both("a range with the same version", "1.1.0-blue", func(a application) {
-			a.patch(ctx, "%s", chartSources(a.name, charts, "1.x"))
+			setVersion(a, "1.x")
 			a.refresh(ctx)
 		})
 		publish("1.2.0")
