@@ -85,6 +85,7 @@ type inverse struct {
 	ofHelm  bool   // its texts are Helm values
 	exact   bool   // a merge of lines would give other values than want has
 	partial bool   // other changes of the commit stay, perhaps in a map that the old text lacks
+	follows bool   // no user has edited the object, so no record of an edit asks a run to write it
 }
 
 // invert returns the inverse of the change from before to after. now is the object at the tip.

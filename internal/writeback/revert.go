@@ -68,7 +68,9 @@ func (pl Planner) Revert(folder string, r Reading, now render.Tree, rev Reversal
 	if got == nil {
 		if followers := rev.sharingTag(v.inverses, before, after, tip); err == nil && len(followers) > 0 {
 			rev.Edited = slices.Concat(rev.Edited, followers)
-			return pl.Revert(folder, r, now, rev)
+			out, err = pl.Revert(folder, r, now, rev)
+			out.NeedsRun = true
+			return out, err
 		}
 		out.Unwritten = err == nil
 		return out, err
@@ -82,7 +84,7 @@ func (out *Reverted) add(inv inverse) {
 	out.Objects, out.Written = append(out.Objects, inv.report()), append(out.Written, inv.live)
 	out.InTheWay = cmp.Or(out.InTheWay, inv.blocked)
 	out.Rehashed = out.Rehashed || inv.key.Name != inv.live.Name
-	out.NeedsRun = out.Rehashed
+	out.NeedsRun = out.NeedsRun || out.Rehashed || inv.follows
 	switch inv.action {
 	case v1alpha1.EditCreate:
 		out.Created = append(out.Created, inv.live)
@@ -162,6 +164,7 @@ func (rev Reversal) inverses(before, after, tip renderedFolder) []inverse {
 		inv := rev.invert(old, after.output[key], tip.output[key])
 		inv.partial = !old.same(before.output[key])
 		live, named := edited[key]
+		inv.follows = !named
 		if named {
 			inv.live.Namespace = live.Namespace
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/holdfast-gitops/holdfast/internal/kustomize"
 	"github.com/holdfast-gitops/holdfast/internal/object"
 	"github.com/holdfast-gitops/holdfast/internal/object/objecttest"
+	"github.com/holdfast-gitops/holdfast/internal/render"
 	"github.com/holdfast-gitops/holdfast/internal/render/rendertest"
 	"github.com/holdfast-gitops/holdfast/internal/writeback"
 )
@@ -213,5 +214,32 @@ func TestTheRevertOfASharedTagLeavesAWorkloadWithItsOwnLine(t *testing.T) {
 	want["prod/kustomization.yaml"] = bad["prod/kustomization.yaml"]
 	if diff := cmp.Diff(want, good.Commit(got.Files)); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)
+	}
+}
+
+func TestARevertNeedsARunIfItReachesAnObjectWithoutAnEdit(t *testing.T) {
+	at := func(tag string) render.Tree {
+		return rendertest.Files{
+			"prod/web.yaml":           workload("web"),
+			"prod/worker.yaml":        strings.Replace(workload("worker"), "example/worker", "example/web", 1),
+			"prod/kustomization.yaml": "resources: [web.yaml, worker.yaml]\nimages:\n  - name: registry.example/web\n    newTag: " + tag + "\n",
+		}.In("prod")
+	}
+	web := object.Identity{Group: "apps", Version: "v1", Kind: "Deployment", Namespace: "shop", Name: "web"}
+	worker := web
+	worker.Name = "worker"
+	for name, row := range map[string]struct {
+		edited         []object.Identity
+		only, needsRun bool
+	}{
+		"the commit of one edit":  {edited: []object.Identity{web}, needsRun: true},
+		"only the edited object":  {edited: []object.Identity{web}, only: true, needsRun: true},
+		"the commit of two edits": {edited: []object.Identity{web, worker}},
+	} {
+		reversal := writeback.Reversal{Before: at("v2"), After: at("v1"), Edited: row.edited, Only: row.only}
+		got, err := writeback.NewPlanner(100, kustomize.Build).Revert("prod", writeback.Reading{}, at("v1"), reversal)
+		if err != nil || len(got.Objects) != 2 || got.NeedsRun != row.needsRun {
+			t.Errorf("%s: reverts %d objects, and needs a run: %t; %v", name, len(got.Objects), got.NeedsRun, err)
+		}
 	}
 }
