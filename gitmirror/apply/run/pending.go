@@ -1,6 +1,7 @@
 package run
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/api/v1alpha1"
@@ -24,7 +25,7 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	id := object.Referred(edit.InGit())
 	unwritten, errUnwritten := p.seen.Git.Pushed(p.unwritten(), id)
 	later, errLater := p.seen.Git.Pushed(p.seen.after(edit.Base), id)
-	setLater := object.ChangedPaths(later)
+	setLater := pathsSetBy(later...)
 	const cause = "the edit cannot be pushed"
 	switch {
 	case errUnwritten != nil, errLater != nil:
@@ -34,14 +35,49 @@ func (p Plan) judgeUnpushed(edit ledger.Undeployed) Verdict {
 	case edit.Created:
 		return Nothing.because("Flux or Argo CD does not know the new object")
 	case edit.Document == nil:
-		isSetLater := func(field v1alpha1.UndoneField) bool { return setLater.Overlaps(object.PathOf(field)) }
-		return p.keepIfSafe(edit, slices.DeleteFunc(slices.Clone(edit.Fields), isSetLater), cause)
-	case !slices.ContainsFunc(object.ChangedPaths(edit.Values), setLater.Overlaps):
+		return p.keepIfSafe(edit, p.fieldsBeside(setLater, edit), cause)
+	case !slices.ContainsFunc(pathsSetBy(edit.Values...), setLater.Overlaps):
 		return p.keepIfSafe(edit, edit.Fields, cause)
 	case edit.Document.Kind == "ConfigMap":
 		return cannotKeepValuesText
 	}
 	return Nothing.because("a later push has set a Helm value of the edit, and wins")
+}
+
+// pathsSetBy returns the paths of changes. In place of an added map, it has those of its values, because a commit merges such maps.
+func pathsSetBy(changes ...object.Change) (paths object.Paths) {
+	for _, c := range changes {
+		added := object.MapOf(c.Value)
+		if len(added) == 0 || c.Old != nil || replacesObject(c) || c.Path[len(c.Path)-1].InList() {
+			paths = append(paths, c.Path)
+			continue
+		}
+		for _, key := range slices.Sorted(maps.Keys(added)) {
+			paths = append(paths, pathsSetBy(object.Change{Path: c.Path.With(object.Step{Key: key}), Value: added[key]})...)
+		}
+	}
+	return paths
+}
+
+// fieldsBeside returns the fields of an edit that pushes have not set. Example: alice has added resources with a request, and bob
+// pushes resources with a limit. Her request is then a field of its own.
+func (p Plan) fieldsBeside(pushed object.Paths, edit ledger.Undeployed) []v1alpha1.UndoneField {
+	fields := ledger.WithoutOverlapping(edit.Fields, pushed)
+	if p.seen.substitution() != "" { // a key in the map may have the value of a secret variable
+		return fields
+	}
+	for _, field := range edit.Fields {
+		path := object.PathOf(field)
+		if !field.Remove || !pushed.Overlaps(path) {
+			continue
+		}
+		for _, part := range pathsSetBy(edit.Changes...) {
+			if path.Contains(part) && !pushed.Overlaps(part) {
+				fields = append(fields, v1alpha1.UndoneField{Path: part.Steps(), Remove: true})
+			}
+		}
+	}
+	return fields
 }
 
 // judgeInReview decides whether a run that keeps the fields of an edit in review leaves the edit live, and applies all pushes.

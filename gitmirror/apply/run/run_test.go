@@ -61,6 +61,10 @@ func TestWhatTheNextRunDoes(t *testing.T) {
 		{"against an earlier push too", "push web b: z; stuck web", "run; keep web.b; safe web"},
 		{"a later push wins", "stuck web; push web b: z", "run; safe web"},
 		{"also by a value", "stuck chart; push chart b: z", "run; safe chart"},
+		{"a push that adds the same map leaves the edit its key", "stuck-map web; push web b: {limit: z}", "run; keep web.b.request; safe web"},
+		{"unless it sets that key", "stuck-map web; push web b: {request: z}", "run; safe web"},
+		{"and so in Helm values", "stuck-map chart; push chart b: {limit: z}", "run; keep chart.b; safe chart"},
+		{"unless it sets that value", "stuck-map chart; push chart b: {request: z}", "run; safe chart"},
 		{"no field keeps an object that a push removes", "stuck web; remove web", "run"},
 		{"without the injector, the object is not safe", "stuck web; unkept; push db", "run; keep web.b"},
 	} {

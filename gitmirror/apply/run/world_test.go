@@ -94,14 +94,16 @@ func (w *world) write(name, keys string) {
 }
 
 // edit adds a key to a live object.
-func (w *world) edit(name, key string) ledger.Outcome {
+func (w *world) edit(name, key string) ledger.Outcome { return w.editTo(name, key, "x") }
+
+func (w *world) editTo(name, key string, value any) ledger.Outcome {
 	id := object.Identity{Version: "v1", Kind: "ConfigMap", Namespace: "shop", Name: name}
 	o := ledger.Outcome{At: w.now, Result: ledger.Pushed, Commit: v1alpha1.CommittedEdit{Object: id.Reference(), Action: v1alpha1.EditUpdate, Live: true}}
-	o.Edit = ledger.Edit{ID: ledger.ID(w.now.String()), Intent: writeback.Intent{Object: id, Changes: []object.Change{{Path: object.Through("data", key), Value: "x"}}}}
+	o.Edit = ledger.Edit{ID: ledger.ID(w.now.String()), Intent: writeback.Intent{Object: id, Changes: []object.Change{{Path: object.Through("data", key), Value: value}}}}
 	switch name {
 	case "chart":
 		release := v1alpha1.NamespacedReference{Namespace: "shop", Name: name}
-		changes := []object.Change{{Path: object.Through("spec", "values", key), Value: "x"}}
+		changes := []object.Change{{Path: object.Through("spec", "values", key), Value: value}}
 		o.Edit.Intent.Values = &writeback.Values{Release: release, Document: target.HelmRelease(release), Changes: changes}
 		o.Commit.Helm = &v1alpha1.HelmEdit{Release: release, Document: target.HelmRelease(release).Reference(), Values: []string{key}}
 	case "common": // it has values of chart
@@ -155,6 +157,8 @@ func (w *world) play(step string) {
 		w.ledger.NoteTemporary(edit, v1alpha1.TemporarySuspend, w.now).UID = types.UID(name)
 	case "stuck":
 		w.edit(name, "b")
+	case "stuck-map": // it adds b with the key request
+		w.editTo(name, "b", map[string]any{"request": "x"})
 	case "undo", "quick-undo":
 		w.undo(name, verb == "quick-undo")
 	case "push":
@@ -316,7 +320,7 @@ func (w *world) answers() string {
 	}
 	nameFields := func(verb string, o v1alpha1.EditedObject) {
 		for _, field := range o.Fields {
-			words = append(words, verb+" "+o.Name+"."+field.Path[1].Key)
+			words = append(words, verb+" "+o.Name+"."+object.PathOf(field)[1:].String())
 		}
 	}
 	name("only for", ask.Objects...)
