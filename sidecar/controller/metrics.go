@@ -77,7 +77,8 @@ func NewMetrics(registry prometheus.Registerer, cached client.Reader, kind Kind)
 		}, []string{"outcome"}),
 		driftChecks: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "holdfast_holder_drift_checks_total",
-			Help: "Reads of a Kustomization's objects at its interval, by result. Unchanged saves the apply. An apply follows Changed, Unhealthy " +
+			Help: "Reads of a Kustomization's objects at its interval, by result. Unchanged saves the apply. An apply follows Changed (an object " +
+				"differs from before the last apply, also if that apply has corrected it), NewCommit (in any folder), Unhealthy " +
 				"(also a dependency), Missing (an object is gone, or the app's account may not read it), ReadFailed, Periodic (the tenth " +
 				"interval) and Unproven (there is no apply to compare with, as after a push or a restart, or with a remote base).",
 		}, []string{"result"}),

@@ -33,7 +33,8 @@ type DriftResult string
 // The results of a check.
 const (
 	DriftUnchanged  DriftResult = "Unchanged"  // the run is left out
-	DriftChanged    DriftResult = "Changed"    // an object, the revision, or what gitmirror says about edits is not as before the last run
+	DriftChanged    DriftResult = "Changed"    // an object, or what gitmirror says about edits, is not as before the last run
+	DriftNewCommit  DriftResult = "NewCommit"  // the branch or the source is not at the applied commit
 	DriftUnhealthy  DriftResult = "Unhealthy"  // a checked object or a dependency is not ready
 	DriftMissing    DriftResult = "Missing"    // an object does not exist, or the app's account may not read it
 	DriftReadFailed DriftResult = "ReadFailed" // a read has failed, or has taken too long
@@ -42,7 +43,7 @@ const (
 )
 
 // DriftResults are all results.
-var DriftResults = []DriftResult{DriftUnchanged, DriftChanged, DriftUnhealthy, DriftMissing, DriftReadFailed, DriftUnproven, DriftPeriodic}
+var DriftResults = []DriftResult{DriftUnchanged, DriftChanged, DriftNewCommit, DriftUnhealthy, DriftMissing, DriftReadFailed, DriftUnproven, DriftPeriodic}
 
 // DriftCheck is a check that has ended.
 type DriftCheck struct {
@@ -198,7 +199,9 @@ func (s State) whyRunFollows(around Surroundings) DriftResult {
 	sourceHasMoved := s.Applier.Tip != last.AppliedRevision || s.Applier.Applied != last.AppliedRevision
 	branchHasMoved := request != nil && request.Commit != last.Commit // the source may not have fetched that yet
 	switch {
-	case sourceHasMoved, branchHasMoved, around.hasUndeployedEdits():
+	case sourceHasMoved, branchHasMoved:
+		return DriftNewCommit
+	case around.hasUndeployedEdits():
 		return DriftChanged
 	case !s.dependenciesAreReady(around):
 		return DriftUnhealthy
