@@ -377,7 +377,7 @@ const (
 	// ReasonTriggerSuspended: as Suspended. No operation starts, because spec.suspend of the trigger is true.
 	ReasonTriggerSuspended Reason = "TriggerSuspended"
 
-	// ReasonSourceSuspended: as Suspended. No new commit arrives, because the GitRepository is suspended too.
+	// ReasonSourceSuspended: as Suspended. No new commit arrives, and drift is not corrected, because the GitRepository is suspended too.
 	ReasonSourceSuspended Reason = "SourceSuspended"
 
 	// ReasonApplying: the Kustomization is resumed for the recorded operation, and the holder follows it.

@@ -57,7 +57,7 @@ func printNonEditors(out io.Writer, rows []overviewRow) {
 	for _, r := range rows {
 		for _, e := range r.NonEditors {
 			command.PrintLine(out, "")
-			command.PrintLine(out, fmt.Sprintf("%s/%s: service account %s is no editor, so Git lacks its edits of %s",
+			command.PrintLine(out, fmt.Sprintf("%s/%s: service account %s is no editor, so Git did not get its edits of %s",
 				r.Namespace, r.Name, e.ServiceAccount, text.ListFirst(e.Objects, shownLeftOut)))
 			command.PrintLine(out, "  to commit its later edits, "+e.Remedy)
 		}

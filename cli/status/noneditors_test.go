@@ -11,7 +11,7 @@ import (
 )
 
 func TestStatusNamesAServiceAccountThatIsNoEditor(t *testing.T) {
-	const named = "shop/web: service account ai/agent is no editor, so Git lacks its edits of ConfigMap shop/web to commit its later edits, run: "
+	const named = "shop/web: service account ai/agent is no editor, so Git did not get its edits of ConfigMap shop/web to commit its later edits, run: "
 	now := time.Now()
 	for _, row := range []struct {
 		rule   string

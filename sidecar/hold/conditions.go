@@ -64,7 +64,7 @@ func (s State) held(r Report) claim {
 	case s.Applier.Blocked != "":
 		return claim{metav1.ConditionTrue, v1alpha1.ReasonBlockedByWindow, s.Applier.Blocked}
 	case s.Applier.Paused != "":
-		return claim{metav1.ConditionTrue, v1alpha1.ReasonSourceSuspended, s.Applier.Paused}
+		return claim{metav1.ConditionTrue, v1alpha1.ReasonSourceSuspended, "drift is not corrected, and " + s.Applier.Paused}
 	}
 	return claim{metav1.ConditionTrue, s.Applier.Rest, fmt.Sprintf("%s is %s and applies nothing on its own", name, s.Applier.Halted)}
 }

@@ -68,7 +68,7 @@ func warnsOfSurprisesInKubectl(ctx SpecContext) {
 	tip := head(ctx, t)
 	Expect(warningsOf(ctx, t, cluster.Deployer, byAgent)).To(ConsistOf(ContainSubstring("Git does not get your edit")))
 	answers(ctx, t, cluster.Alice, "why deployment/web", "NotMirrored .* NotAnEditor: .*"+addEditor)
-	answers(ctx, t, cluster.Admin, "status", "service account team-a/deployer is no editor, so Git lacks its edits of apps/Deployment surprises/web .*"+addEditor)
+	answers(ctx, t, cluster.Admin, "status", "service account team-a/deployer is no editor, so Git did not get its edits of apps/Deployment surprises/web .*"+addEditor)
 	Expect(head(ctx, t)).To(Equal(tip))
 }
 
