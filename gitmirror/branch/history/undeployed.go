@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"github.com/holdfast-gitops/holdfast/gitmirror/apply/run"
@@ -51,6 +52,9 @@ func (r Reader) Pushed(in run.Range, id object.Identity) (changes []object.Chang
 		return nil, errNotApplied
 	}
 	r.Folder = r.root()
+	if render.IsValuesFile(id) { // it may be outside the folder of the chart
+		r.Folder = path.Dir(id.Name)
+	}
 	for _, push := range r.touching(in) {
 		found, err := r.between(push.from, push.to, mayBecome(id))
 		if err != nil {
