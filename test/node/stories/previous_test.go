@@ -148,14 +148,14 @@ func operationsOfPolicy(ctx context.Context) []string {
 
 // replicasAreKept waits until the injector keeps the replicas of a team's Deployment from a write by a controller of Flux.
 // That write has the value from before the edit, because any other one would win.
-func replicasAreKept(ctx context.Context, team, controller, replicas string) {
+func replicasAreKept(ctx context.Context, team, controller, before, edited string) {
 	GinkgoHelper()
 	dryRun := func() (string, error) {
-		return world.Kubectl(ctx, cluster.Admin, "-n", team, "patch", "deployment/web", "-p", `{"spec":{"replicas":1}}`,
+		return world.Kubectl(ctx, cluster.Admin, "-n", team, "patch", "deployment/web", "-p", `{"spec":{"replicas":`+before+`}}`,
 			"--dry-run=server", "-o", "jsonpath={.spec.replicas}",
 			"--as=system:serviceaccount:flux-system:"+controller, "--field-manager="+controller)
 	}
-	Eventually(ctx, dryRun).WithTimeout(podBound).WithPolling(time.Second).Should(Equal(replicas))
+	Eventually(ctx, dryRun).WithTimeout(podBound).WithPolling(time.Second).Should(Equal(edited))
 }
 
 // staysUndeployedDuring scales the Helm release of shop, and calls upgrade while that edit is in Git and not deployed.
@@ -168,16 +168,17 @@ func staysUndeployedDuring(ctx context.Context, upgrade func()) {
 	)
 	By("an edit of a Helm release is in Git, and is not deployed")
 	deployed := liveField(ctx, "shop", "helmrelease/web", release)
+	replicas := liveField(ctx, "shop", "deployment/web", "{.spec.replicas}")
 	Expect(world.Kubectl(ctx, cluster.Bob, "-n", "shop", "scale", "deployment/web", "--replicas=3")).Error().NotTo(HaveOccurred())
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit).Should(Equal(cluster.Bob + " NotDeployed"))
-	replicasAreKept(ctx, "shop", cluster.HelmController, "3")
+	replicasAreKept(ctx, "shop", cluster.HelmController, replicas, "3")
 
 	upgrade()
 
 	By("the edit of the Helm release is still not deployed, until holdfast apply")
 	Expect(liveField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit)).To(Equal(cluster.Bob + " NotDeployed"))
 	Expect(liveField(ctx, "shop", "helmrelease/web", release)).To(Equal(deployed))
-	replicasAreKept(ctx, "shop", cluster.HelmController, "3")
+	replicasAreKept(ctx, "shop", cluster.HelmController, replicas, "3")
 	shell(ctx, "holdfast apply flux-system/shop")
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/shop", newestEdit).Should(Equal(cluster.Bob + " Applied"))
 	Expect(liveField(ctx, "shop", "helmrelease/web", "{.spec.values.replicaCount}")).To(Equal("3"))
@@ -196,10 +197,11 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string, billin
 	)
 	By("one edit is in review, and another waits because Git is down")
 	before := f.pull(ctx)
+	replicas := liveField(ctx, "team-a", "deployment/web", "{.spec.replicas}")
 	edit(ctx, cluster.Alice, "scale deployment/web --replicas=4")
 	edited := liveField(ctx, "team-a", "deployment/web", state)
 	eventuallyField(ctx, cluster.FluxNamespace, "gittarget/team-a", request).Should(Equal("1 " + cluster.Alice))
-	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "4")
+	replicasAreKept(ctx, "team-a", cluster.KustomizeController, replicas, "4")
 	Expect(f.gitea.Down()).To(Succeed())
 	edit(ctx, cluster.Bob, "create configmap waiting --from-literal=for=git")
 	billing.setPassword(ctx, cluster.Alice, password)
@@ -223,7 +225,7 @@ func (f *fleet) upgradeDuringReview(ctx context.Context, registry string, billin
 	Expect(applied).To(ContainElements(operationsOfPolicy(ctx)))
 
 	By("the new holder applies a push, and the new injector keeps the field in review")
-	replicasAreKept(ctx, "team-a", cluster.KustomizeController, "4")
+	replicasAreKept(ctx, "team-a", cluster.KustomizeController, replicas, "4")
 	commit := f.pushLevel(ctx, "trace")
 	fetch(ctx)
 	appliesCommit(ctx, "team-a", commit)
