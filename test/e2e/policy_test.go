@@ -216,7 +216,9 @@ var _ = Describe("A HoldPolicy", Label("daytwo", "policy"), func() {
 		e.awaitSaid(ctx, crowded, `^Held  \n$`)
 		Expect(e.kept(ctx, "lacking-")).NotTo(ContainElement(ContainSubstring("shared")))
 		Expect(holdfast(ctx, cluster.Admin, "adopt", "-n", e.home, "--all", "--follow", "--yes", "--timeout=90s").code).To(BeZero())
-		Expect(fieldOf(ctx, e.home, "holdpolicy/apps", "{.spec.accept}")).To(MatchJSON(`{"sharedFolder":["lacking-shared"]}`))
+		Expect(fieldOf(ctx, e.home, "holdpolicy/apps", "{.spec.accept}")).To(BeEmpty(), "--yes asks nobody, so it accepts no new folder")
+		patched(ctx, e.home, "holdpolicy", "apps", `{"spec":{"accept":{"sharedFolder":["lacking-shared"]}}}`)
+		e.awaitSaid(ctx, shared, "^Held ")
 
 		By("an applier that is no longer selected is handed back")
 		patched(ctx, e.home, "holdpolicy", "apps", `{"spec":{"selector":{"matchLabels":{"estate":"none"}}}}`)

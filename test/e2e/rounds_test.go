@@ -76,6 +76,9 @@ var _ = Describe("Kustomizations that share a source", Label("flux", "rounds"), 
 		f.Options.Hold = v1alpha1.HoldStored
 		by(ctx, f.Team, "gitrepository", `{"spec":{"interval":"1m","ref":{"branch":null,"name":"refs/heads/main"}}}`)
 		Expect(f.Hold(ctx, v1alpha1.TriggerSpec{DriftCorrection: v1alpha1.DriftCorrectionEnabled}, v1alpha1.GitTargetCommit{}, f.Children...)).To(Succeed())
+		for _, child := range f.Children {
+			patched(ctx, f.Name, "fluxtrigger", child, `{"spec":{"onPush":"Run"}}`)
+		}
 		fleetRests(ctx, f)
 		first, ofAlice, ofBob := head(ctx, f.Team), f.Children[22], f.Children[23]
 
