@@ -166,12 +166,12 @@ HoldPolicy flux-system/adopt-one
 		t := team(ctx, scene.Options{Name: "adopt-export", NoHold: true})
 		home := cluster.FluxNamespace
 		allowAdopt(ctx, home, t.Name)
-		args := []string{"adopt", "-n", home, "ks/" + t.Name, "--export", "--secret", "adopt-export"}
+		args := []string{"adopt", "-n", home, "ks/" + t.Name, "--export", "--secret", "adopt-export-push"}
 		said := holdfast(ctx, cluster.Admin, append(args, "--gate")...)
 		Expect(said.code).To(BeZero(), said.errs)
-		Expect(said.errs).To(ContainSubstring("Secret flux-system/adopt-export"))
+		Expect(said.errs).To(ContainSubstring("Secret flux-system/adopt-export-push"))
 		Expect(adoptedFor(ctx, home, t.Name)).To(BeEmpty())
-		kubectl(ctx, cluster.Admin, "-n", home, "create", "secret", "generic", t.Name,
+		kubectl(ctx, cluster.Admin, "-n", home, "create", "secret", "generic", "adopt-export-push",
 			"--from-literal=username="+cluster.GitHoldfast, "--from-literal=password="+world.Git.Password(cluster.GitHoldfast))
 		Expect(world.Apply(ctx, said.out)).To(Succeed())
 		awaitField(ctx, home, "holdpolicy/"+t.Name, "{.status.summary}", "1 held")
