@@ -70,7 +70,7 @@ func TestWhichWritesTheWebhookChanges(t *testing.T) {
 		{"an object that Argo CD may force", func(c *call) { c.storedMarks = argoCDForce }, ignored},
 		{"a write that brings Flux's force", func(c *call) { c.marks = fluxForce }, refused},
 		{"a write that brings Argo CD's Force", func(c *call) { c.marks = argoCDForce }, refused},
-		{"a write that is valid only without the edit", func(c *call) { c.invalid = true }, ignored},
+		{"a write that is valid only without the edit only gets a mark", func(c *call) { c.invalid = true }, "/metadata/annotations/holdfast.dev~1rejected"},
 		{"a trigger that cannot be read", func(c *call) { c.unreadable = true }, refused},
 		{"a refused edit stops no write that brings force", func(c *call) { onlyStays(c); c.marks = fluxForce }, ignored},
 		{"nor one whose trigger cannot be read", func(c *call) { onlyStays(c); c.unreadable = true }, ignored},
